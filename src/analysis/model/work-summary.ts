@@ -41,6 +41,8 @@ export interface GoalResult {
   step: number;
   goal: string;
   moves: string[];
+  /** For a review: every stored attempt, with the goal that the student saw, or null if the work does not record it. */
+  attempts?: { goal: string | null; moves: string[] }[];
   hints: number;
   solution: keyof typeof SOLUTION_TEXT;
   /** `assisted`: the moves reach the goal, but the solution was played first. */

@@ -4,30 +4,16 @@ import type { SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ChallengePrompt, ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
-import type { LessonCluster, LessonRun, RunMemory } from '../../shared/lessons/run-lesson.ts';
-import type { Instruction } from '../../shared/lessons/script.ts';
-import { type MadeMove, type MovesMark, portableMove, type SandboxMoves } from '../steps/sandbox-moves.ts';
-import { compareMove, replyOf } from './compare-runs.ts';
+import type { LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
+import { type MadeMove, portableMove, type SandboxMoves } from '../steps/sandbox-moves.ts';
+import { compareMove } from './compare-runs.ts';
+import { evaluateGoal, type Goal, isReached } from './evaluate-goal.ts';
 import type { GoalChecker } from './goal-result.ts';
 
-export type ChallengeInstruction = Extract<Instruction, { type: 'challenge' }>;
-
-export interface Attempt {
-  readonly instruction: ChallengeInstruction;
-  readonly start: MovesMark;
-  /** The history at the start. */
-  readonly history: RunMemory['history'];
+export interface Attempt extends Goal {
   /** The moves in effect since the start. */
   readonly moves: readonly MadeMove[];
   readonly solvedBy: 'reader' | 'solution' | null;
-}
-
-/** What `answer` and `refused` check: the reply to the last move, and the requests that any move has finished. */
-export function attemptReply({ moves }: Pick<Attempt, 'moves'>): Reply | null {
-  const last = moves.at(-1);
-  const finished = moves.flatMap(({ before, after }) => finishedBetween(before, after));
-  return last === undefined ? null : { ...replyOf(last), finished };
 }
 
 export async function challengePrompt(
@@ -35,10 +21,8 @@ export async function challengePrompt(
   run: LessonRun,
   hintsShown: number,
 ): Promise<ChallengePrompt> {
-  const { step, challenge, expect, expression } = attempt.instruction;
-  // The last command of a solution may have been refused, and is then not a move.
-  const reply = attempt.solvedBy === 'solution' ? run.memory.reply : attemptReply(attempt);
-  const outcomes = await run.evaluate(expect, reply);
+  const { step, challenge, expression } = attempt.instruction;
+  const outcomes = await evaluateGoal(attempt, attempt.moves, run);
   const texts = run.announced.get(step) ?? challenge;
   const hints = texts.hints.slice(0, hintsShown);
   return {
@@ -85,7 +69,7 @@ export async function objectionTo(
     isSolved: true,
     at: 0,
     isCurrent: true,
-    hadOtherExpectations: false,
+    isEdited: false,
     solution: 'unseen',
   } as const;
   const results = await check(lesson, { [step]: { attempts: [attempt], hints: 0, solution: 'unseen' } });
@@ -97,32 +81,30 @@ export async function objectionTo(
  * holds. A count is a number of moves from the start.
  */
 export async function reachedWithRule(
-  { start, moves: made }: Pick<Attempt, 'start' | 'moves'>,
-  { challenge: { rule }, expect }: ChallengeInstruction,
+  goal: Goal,
+  made: readonly MadeMove[],
   run: LessonRun,
   moves: SandboxMoves,
   counts: readonly number[] = [made.length],
 ): Promise<number[]> {
+  const { start, instruction } = goal;
+  const { rule } = instruction.challenge;
   if (rule === null) return [];
   await moves.restore(start);
   await moves.make({ type: 'rule', rule, isOn: true }, '');
   const reached: number[] = [];
   for (const [index, { command, line }] of made.entries()) {
     await moves.make(command, line).catch(() => null);
-    run.observe();
     if (!counts.includes(index + 1)) continue;
-    const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position + 1) }));
-    if (outcomes.every(({ held }) => held)) reached.push(index + 1);
+    if (isReached(await evaluateGoal(goal, moves.madeSince(start.position + 1), run)))
+      reached.push(index + 1);
   }
   return reached;
 }
 
 /** Returns a warning if the goal holds already. Call it at the start of a challenge. */
-export async function trivialGoalWarning(run: LessonRun, expect: readonly string[]): Promise<string | null> {
-  const { memory } = run;
-  const outcomes = await run.evaluate(expect, null);
-  run.memory = memory;
-  return outcomes.every(({ held }) => held)
+export async function trivialGoalWarning(goal: Goal, run: LessonRun): Promise<string | null> {
+  return isReached(await evaluateGoal(goal, [], run))
     ? 'the goal holds before any move, so an unrelated move reaches it. Add an expectation that the solution makes true'
     : null;
 }

@@ -7,13 +7,8 @@ import { type LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.t
 import { scriptOf } from '../../shared/lessons/script.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import {
-  type Attempt,
-  attemptReply,
-  type ChallengeInstruction,
-  reachedWithRule,
-  trivialGoalWarning,
-} from './challenge-attempt.ts';
+import { reachedWithRule, trivialGoalWarning } from './challenge-attempt.ts';
+import { beginGoal, evaluateGoal, type Goal } from './evaluate-goal.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 
 const RULE_UNUSED =
@@ -21,8 +16,8 @@ const RULE_UNUSED =
 
 const CONDITION_UNMET = 'A condition of the goal does not hold.';
 
-const EXPECTATIONS_CHANGED =
-  'The expectations were edited after this attempt, and the link does not contain moves that the student undid.';
+const GOAL_EDITED =
+  'The goal may have been edited after this attempt, and the link does not contain moves that the student undid.';
 
 const UNTOUCHED_GOAL: PlacedGoal = { attempts: [], hints: 0, solution: 'unseen' };
 
@@ -40,24 +35,36 @@ export async function checkGoals(
   let failure: Verdict | null = null;
   for (const instruction of scriptOf(lesson)) {
     const { step } = instruction;
-    if (instruction.type === 'challenge') {
-      const work = goals[step] ?? UNTOUCHED_GOAL;
-      const { attempt = work.attempts[0], ...verdict } =
-        failure ?? (await gradeGoal(work, (each) => checkAttempt(each, instruction, run, moves, lesson)));
-      const isSolved = attempt?.isSolved || verdict.result === 'reached';
-      results.push({
-        step,
-        goal: run.fill(instruction.challenge.goal),
-        ...verdict,
-        moves: attempt?.moves.map(({ line }) => line) ?? [],
-        hints: work.hints,
-        solution: (isSolved && attempt?.solution) || work.solution,
-      });
-    }
-    if (failure === null && !(await run.perform(instruction)))
-      failure = { result: 'notChecked', reason: `The lesson itself fails at step ${step}.` };
+    const lessonFailure: Verdict = {
+      result: 'notChecked',
+      reason: `The lesson itself fails at step ${step}.`,
+    };
+    if (failure === null && !(await run.perform(instruction))) failure = lessonFailure;
+    if (instruction.type !== 'challenge') continue;
+    const goal = beginGoal(instruction, run, moves);
+    const work = goals[step] ?? UNTOUCHED_GOAL;
+    const verdict =
+      failure ?? (await gradeGoal(work, (each) => checkAttempt(each, goal, run, moves, lesson)));
+    results.push({ step, goal: run.fill(instruction.challenge.goal), ...reportOf(verdict, work) });
+    // The later goals need only the state after the solution.
+    if (failure === null && !(await run.playSolution(instruction, async () => []))) failure = lessonFailure;
   }
   return results;
+}
+
+function reportOf(verdict: Verdict, work: PlacedGoal): Omit<GoalResult, 'step' | 'goal'> {
+  const { result, reason, attempt = work.attempts[0] } = verdict;
+  const linesOf = ({ moves }: PlacedAttempt): string[] => moves.map(({ line }) => line);
+  const isSolved = attempt?.isSolved || result === 'reached' || result === 'assisted';
+  const attempts = work.attempts.map((each) => ({ goal: each.goalText ?? null, moves: linesOf(each) }));
+  return {
+    result,
+    reason,
+    moves: attempt === undefined ? [] : linesOf(attempt),
+    ...(result === 'needsReview' && { attempts }),
+    hints: work.hints,
+    solution: (isSolved && attempt?.solution) || work.solution,
+  };
 }
 
 /** Grades the first attempt that reaches the goal. An attempt that an edit of the lesson may have spoiled is not a failure. */
@@ -73,8 +80,8 @@ async function gradeGoal(
     if (attempt.isSolved && !attempt.isCurrent) {
       const reason = `These moves are recorded as a solution of an earlier version of the lesson. In this one: ${latest.reason}`;
       broken = { result: 'needsReview', reason, attempt };
-    } else if (attempt.hadOtherExpectations) {
-      const reason = `${EXPECTATIONS_CHANGED} The recorded moves do not reach the goal: ${latest.reason}`;
+    } else if (attempt.isEdited) {
+      const reason = `${GOAL_EDITED} The recorded moves do not reach the goal: ${latest.reason}`;
       broken ??= { result: 'needsReview', reason, attempt };
     }
   }
@@ -84,42 +91,38 @@ async function gradeGoal(
 }
 
 /**
- * The window ends an attempt when it reaches the goal, so a current attempt is graded on its last state. An attempt from
- * another version of the lesson is graded on every state, and is cut off at the first that reaches the goal.
+ * The window ends an attempt when it reaches the goal, so a current attempt is graded on its last state. Any other is
+ * graded on every state, and is cut off at the first that reaches the goal.
  * Returns the sandbox and the run to the start of the challenge afterwards.
  */
 async function checkAttempt(
   work: PlacedAttempt,
-  instruction: ChallengeInstruction,
+  goal: Goal,
   run: LessonRun,
   moves: SandboxMoves,
   lesson: Lesson,
 ): Promise<Verdict> {
   if (work.moves.length === 0) return { result: 'notAttempted', reason: null };
-  const { expect } = instruction;
-  const warning = await trivialGoalWarning(run, expect);
-  const [start, memory] = [moves.mark(), run.memory];
-  const attempt = (): Pick<Attempt, 'start' | 'moves'> => ({ start, moves: moves.madeSince(start.position) });
+  const { instruction, start } = goal;
+  const { memory } = run;
+  const warning = await trivialGoalWarning(goal, run);
   /** The numbers of moves after which the goal holds. */
   const counts: number[] = [];
   let failure: Verdict = { result: 'notReached', reason: null };
   moves.limit({ floor: start.position, areRulesLocked: true, allow: instruction.challenge.allow });
   try {
     // The safety checks show their findings only when a replay has ended, so each graded state ends one.
-    const stride = work.isCurrent ? work.moves.length : 1;
+    // A release that recorded no checksum may have failed to notice that the goal was reached.
+    const hasEndedAtGoal = work.isCurrent && (work.isSolved || work.goalChecksum !== undefined);
+    const stride = hasEndedAtGoal ? work.moves.length : 1;
     for (let count = stride; count <= work.moves.length; count += stride) {
       try {
-        await replayMoves(
-          work.moves.slice(count - stride, count),
-          moves,
-          () => run.observe(),
-          count - stride,
-        );
+        await replayMoves(work.moves.slice(count - stride, count), moves, count - stride);
       } catch (error) {
         failure = { result: 'invalid', reason: (error as Error).message };
         break;
       }
-      const outcomes = await run.evaluate(expect, attemptReply(attempt()));
+      const outcomes = await evaluateGoal(goal, moves.madeSince(start.position), run);
       const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
       if (unmet.length === 0) counts.push(count);
       const reason = hidesConditions(lesson) ? CONDITION_UNMET : unmet.join('; ');
@@ -127,8 +130,7 @@ async function checkAttempt(
     }
     if (counts.length === 0) return failure;
     moves.limit(null);
-    run.memory = memory;
-    const withRule = await reachedWithRule(attempt(), instruction, run, moves, counts);
+    const withRule = await reachedWithRule(goal, moves.madeSince(start.position), run, moves, counts);
     const count = counts.find((each) => !withRule.includes(each));
     if (count === undefined) return failure;
     return {

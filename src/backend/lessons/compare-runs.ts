@@ -31,6 +31,11 @@ export function replyOf({ reply }: MadeMove): RequestReply {
   return { ok: reply?.ok === true, text: reply?.lines.map(({ text }) => text).join(' ') ?? '' };
 }
 
+/** Returns whether the move is a client's read or write. */
+export function isRequest({ command }: MadeMove): boolean {
+  return ['at', 'retry'].includes(command.type) || isKeyCommand(command);
+}
+
 function nodeChanges(offNode: NodeView, onNode: NodeView): StateChange[] {
   const { nodeId } = offNode.process;
   if (offNode.process.state !== onNode.process.state)
@@ -85,8 +90,7 @@ function replyChanges(offMove: MadeMove, onMove: MadeMove): StateChange[] {
 function repliesDuring(move: MadeMove): Map<string, RequestReply> {
   const finished = finishedBetween(move.before, move.after);
   const replies = new Map(finished.map(({ line, ok, text }) => [line, { ok, text }]));
-  const isRequest = ['at', 'retry'].includes(move.command.type) || isKeyCommand(move.command);
-  if (isRequest && !move.reply?.isPending) replies.set(move.line, replyOf(move));
+  if (isRequest(move) && !move.reply?.isPending) replies.set(move.line, replyOf(move));
   return replies;
 }
 

@@ -4,12 +4,8 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
 import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import {
-  type ChallengeInstruction,
-  reachedWithRule,
-  repeatWithRule,
-  trivialGoalWarning,
-} from './challenge-attempt.ts';
+import { reachedWithRule, repeatWithRule, trivialGoalWarning } from './challenge-attempt.ts';
+import { beginGoal, type Goal, playSolution } from './evaluate-goal.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 
 export type FindingListener = (finding: ComparisonPrompt | { kind: 'warning'; message: string }) => void;
@@ -27,20 +23,20 @@ export async function rehearseSandbox(
   const { cluster, moves } = sandbox;
   await awaitSandbox(cluster);
   const run = new LessonRun(cluster, tell, undefined);
-  let start = moves.mark();
-  let challenge: ChallengeInstruction | undefined;
+  let goal: Goal | undefined;
   const warn = (step: number, text: string): void =>
     onFinding?.({ kind: 'warning', message: `line ${lesson.steps[step - 1]?.line}: ${text}` });
   for (const instruction of scriptOf(lesson)) {
-    if (instruction.type === 'challenge') {
-      start = moves.mark();
-      const warning = await trivialGoalWarning(run, instruction.expect);
-      if (warning !== null) warn(instruction.step, warning);
-      challenge = instruction;
-    }
     if (!(await run.perform(instruction))) return false;
+    if (instruction.type === 'challenge') {
+      goal = beginGoal(instruction, run, moves);
+      const warning = await trivialGoalWarning(goal, run);
+      if (warning !== null) warn(instruction.step, warning);
+      if (!(await playSolution(goal, run, moves))) return false;
+    }
     const rule = lesson.steps[instruction.step - 1]?.challenge?.rule;
-    if (instruction.type !== 'compare' || !rule) continue;
+    if (instruction.type !== 'compare' || !rule || goal === undefined) continue;
+    const { start } = goal;
     const [solved, solution] = [moves.mark(), moves.madeSince(start.position)];
     const difference = await repeatWithRule({ start, moves: solution }, rule, sandbox);
     onFinding?.({
@@ -52,7 +48,7 @@ export async function rehearseSandbox(
       difference,
     });
     const { memory } = run;
-    if (challenge && (await reachedWithRule({ start, moves: solution }, challenge, run, moves)).length > 0)
+    if ((await reachedWithRule(goal, solution, run, moves)).length > 0)
       warn(
         instruction.step,
         'the solution reaches the goal with the rule on too, so it would not count as a solution',

@@ -13,12 +13,8 @@ import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
-import {
-  type LessonCluster,
-  LessonRun,
-  type RunMemory,
-  type StallChoice,
-} from '../../shared/lessons/run-lesson.ts';
+import { type LessonCluster, LessonRun, type StallChoice } from '../../shared/lessons/run-lesson.ts';
+import type { RunMemory } from '../../shared/lessons/run-types.ts';
 import {
   challengeEnd,
   type Instruction,
@@ -32,6 +28,7 @@ import { errorWords } from '../cluster/error-text.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import { type MovesMark, portableMove, type SandboxMoves } from '../steps/sandbox-moves.ts';
 import { type Attempt, challengePrompt, comparisonPrompt, objectionTo } from './challenge-attempt.ts';
+import { beginGoal, isReached, playSolution } from './evaluate-goal.ts';
 import type { GoalChecker } from './goal-result.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import { type PerformLessonOptions, sandboxCluster } from './perform-lesson.ts';
@@ -116,7 +113,7 @@ export class SandboxLesson {
       const current = this.#current;
       if (current?.attempt?.solvedBy === null && hasRecordedWork(this.#transcript.view)) {
         const moves = this.#record.solution(current.attempt.instruction.step)?.moves ?? [];
-        await replayMoves(moves, this.#moves, () => this.#run.observe());
+        await replayMoves(moves, this.#moves);
         return this.#refresh();
       }
       if (!this.#transcript.accept(choice)) return;
@@ -151,7 +148,7 @@ export class SandboxLesson {
     if (moves === 'solution') return this.solve('restored');
     this.#isRestoring = true;
     try {
-      await this.asReader(() => replayMoves(moves, this.#moves, () => this.#run.observe()));
+      await this.asReader(() => replayMoves(moves, this.#moves));
     } finally {
       this.#isRestoring = false;
     }
@@ -326,14 +323,8 @@ export class SandboxLesson {
   /** Resolves to the prompt of a stop that belongs to a challenge. */
   async #perform(instruction: Instruction): Promise<LessonPrompt | null> {
     if (instruction.type === 'challenge') {
-      await this.#run.announce(instruction);
-      this.#attempt = {
-        instruction,
-        start: this.#moves.mark(),
-        history: this.#run.memory.history,
-        moves: [],
-        solvedBy: null,
-      };
+      await this.#run.perform(instruction);
+      this.#attempt = { ...beginGoal(instruction, this.#run, this.#moves), moves: [], solvedBy: null };
       return this.#challengePrompt(this.#attempt);
     }
     if (instruction.type === 'end') await this.#transcript.gradeGoals(this.#check);
@@ -351,11 +342,10 @@ export class SandboxLesson {
     });
   }
 
-  async #playSolution({ start, history, instruction: { step, challenge, expect } }: Attempt): Promise<void> {
-    await this.#moves.restore(start);
-    this.#run.rewindHistory(history);
-    if (challenge.solution.length > 0)
-      await this.#run.perform({ step, type: 'act', lines: challenge.solution, expect });
+  async #playSolution(attempt: Attempt): Promise<void> {
+    await this.#moves.restore(attempt.start);
+    this.#run.rewindHistory(attempt.history);
+    await playSolution(attempt, this.#run, this.#moves);
   }
 
   async #challengePrompt(attempt: Attempt): Promise<ChallengePrompt> {
@@ -375,15 +365,14 @@ export class SandboxLesson {
     const moves = this.#moves.madeSince(current.mark.position);
     if (current.attempt?.solvedBy !== null) return this.#update({ ...stop, ownMoves: moves.length });
     const attempt = { ...current.attempt, moves };
-    this.#run.rewindHistory(attempt.history, moves);
     const prompt = await this.#challengePrompt(attempt);
     if (moves.length === 0) return this.#update({ ...stop, prompt });
-    const isReached = prompt.checks.every(({ held }) => held);
-    const objection = isReached ? await this.#objectionTo(attempt) : null;
-    const isSolved = isReached && objection === null;
+    const holds = isReached(prompt.checks);
+    const objection = holds ? await this.#objectionTo(attempt) : null;
+    const isSolved = holds && objection === null;
     if (objection !== null) this.#record.reject(attempt.instruction.step, moves);
     if (isSolved || !this.#isRestoring)
-      this.#record.addMoves(attempt.instruction.step, moves.map(portableMove), isSolved);
+      this.#record.addMoves(attempt.instruction.step, moves.map(portableMove), isSolved, prompt.goal);
     if (!isSolved) return this.#update({ ...stop, prompt: { ...prompt, objection }, details: [] });
     this.#attempt = { ...attempt, solvedBy: 'reader' };
     await this.#drive(() => {

@@ -5,11 +5,13 @@ import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { revisionWith } from '../../shared/lessons/describe-lesson.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
+import { goalChecksum } from '../../shared/lessons/goal-checksum.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { mergeWork } from '../../shared/lessons/merge-work.ts';
 import { type PlacedAttempt, type PlacedWork, placeWork } from '../../shared/lessons/place-work.ts';
 import {
   type Revision,
+  type StoredAttempt,
   type StoredTask,
   type TaskWork,
   taskWorks,
@@ -88,13 +90,17 @@ export class WorkRecord {
     this.#add(step, 'goal', { shownAt: this.#now() });
   }
 
-  /** Has no effect once the goal is solved. */
-  addMoves(step: number, moves: readonly SavedMove[], isSolved: boolean): void {
-    const latest = this.#placed.goals[step]?.attempts.at(-1);
+  /** `goalText` is the goal as the reader sees it. Has no effect once the goal is solved. */
+  addMoves(step: number, moves: readonly SavedMove[], isSolved: boolean, goalText: string): void {
+    const latest = this.#placed.goals[step]?.attempts.findLast(({ isUnplaced }) => !isUnplaced);
     if (this.isSolved(step) || (!isSolved && sameJson(latest?.moves, moves))) return;
     if (this.#revealed.has(step)) this.skip(step, 'goal', false);
     this.#verdicts.set(attemptKey(step, moves), isSolved);
-    this.#add(step, 'goal', { attempts: [{ moves: [...moves], isSolved, at: this.#now() }] });
+    this.#add(
+      step,
+      'goal',
+      this.#attemptWork(step, { moves: [...moves], isSolved, at: this.#now(), goalText }),
+    );
   }
 
   /** Replays the attempts from other versions of the lesson, to find out which of them reach their goals now. */
@@ -105,15 +111,16 @@ export class WorkRecord {
     );
     if (!isUnknown) return;
     for (const { step, result, moves: lines } of await check(this.#lesson, goals))
-      for (const { moves: all, isSolved, at } of goals[step]?.attempts ?? []) {
+      for (const { moves: all, isSolved, at, goalText, isUnplaced } of goals[step]?.attempts ?? []) {
         // The grader omits the moves after the goal was reached.
         const moves = all.slice(0, lines.length);
         this.#verdicts.set(attemptKey(step, all), false);
         if (!sameJson(linesOf(moves), lines) || (result !== 'reached' && result !== 'assisted')) continue;
         this.#verdicts.set(attemptKey(step, moves), true);
-        // As a solution, it outlasts later attempts.
-        if (!isSolved || moves.length < all.length)
-          this.absorb([this.#revision(step, 'goal', { attempts: [{ moves, isSolved: true, at }] })]);
+        // As a solution, it outlasts later attempts. Those do not replace an unplaced attempt.
+        if (isUnplaced || (isSolved && moves.length === all.length)) continue;
+        const solution = this.#attemptWork(step, { moves, isSolved: true, at, goalText });
+        this.absorb([this.#revision(step, 'goal', solution)]);
       }
   }
 
@@ -148,6 +155,10 @@ export class WorkRecord {
     if (this.#revealed.has(step) && !this.isSolved(step)) return true;
     const { solution } = this.solution(step) ?? this.#placed.goals[step] ?? {};
     return solution === 'shown' || solution === 'skipped';
+  }
+
+  #attemptWork(step: number, attempt: StoredAttempt): Pick<TaskWork, 'attempts'> {
+    return { attempts: [{ ...attempt, goalChecksum: goalChecksum(this.#lesson, step) }] };
   }
 
   #add(step: number, kind: StoredTask['kind'], work: Omit<TaskWork, 'text'>): void {

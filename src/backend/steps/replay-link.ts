@@ -26,13 +26,11 @@ export async function replayLink(
 export async function replayMoves(
   list: readonly SavedMove[],
   moves: SandboxMoves,
-  onMove?: () => void,
   firstIndex = 0,
 ): Promise<void> {
   if (list.length === 0) return;
   await moves.load(list, async (move, index, make) => {
     await replayMove(move, moves, make).catch(failureOf(move, firstIndex + index));
-    onMove?.();
   });
 }
 

@@ -171,11 +171,18 @@ function answerLines(answer: AnswerResult): string[] {
 }
 
 /** Line feeds in the student's text are escaped too, so that it cannot imitate a line of the report. */
-function goalLines({ goal, result, reason, moves, hints, solution }: GoalResult): string[] {
+function goalLines({ goal, result, reason, moves, attempts, hints, solution }: GoalResult): string[] {
+  const moveLine = (line: string): string => `${pc.dim('>')} ${printable(line)}`;
+  const attemptLines = attempts?.flatMap((attempt) => [
+    attempt.goal === null
+      ? 'The link does not record the text that the student saw.'
+      : `The student saw: ${printable(attempt.goal)}`,
+    ...attempt.moves.map(moveLine),
+  ]);
   return [
     `Goal: ${goal}`,
     `${GOAL_TEXT[result]}: ${counted(moves.length, 'move')}, ${counted(hints, 'hint')}, ${SOLUTION_TEXT[solution]}`,
-    ...moves.map((line) => `${pc.dim('>')} ${printable(line)}`),
+    ...(attemptLines ?? moves.map(moveLine)),
     ...(reason === null ? [] : [printable(reason)]),
   ];
 }

@@ -14,7 +14,9 @@ const OLD_MARKS = 'lessons-taken';
 /** The pages whose work was erased. They ignore the old marks and records, which other pages may still need. */
 const ERASED = 'pages-erased';
 /** Follows the key of a record, so that an open tab of an earlier release, which cannot read it, does not replace it. */
-const KEY_SUFFIX = ' v3';
+const KEY_SUFFIX = ' v4';
+/** Matches that suffix of any release. */
+const ANY_SUFFIX = / v[34]$/;
 /** Maps the titles that earlier releases stored to the current ones. */
 const RENAMED = new Map([
   ['One node is cut off, and comes back', 'A partitioned follower rejoins'],
@@ -39,7 +41,7 @@ export function isCompleted({ name, title }: { name: string; title?: string }): 
   const isMarked = recallTexts(OLD_MARKS).some((old) => old === name || (RENAMED.get(old) ?? old) === title);
   if (!isMarked || wasErased()) return false;
   // The records of 0.11.0 show on which pages the reader has worked on a lesson of this name.
-  const keys = records().flatMap(([key]) => (key.replace(KEY_SUFFIX, '').endsWith(`#${name}`) ? key : []));
+  const keys = records().flatMap(([key]) => (key.replace(ANY_SUFFIX, '').endsWith(`#${name}`) ? key : []));
   return keys.length === 0 || keys.some(isOfThisPage);
 }
 
@@ -85,7 +87,7 @@ export function pageName(): string {
 /** Returns the work. Without a key, it only finds out whether storage works. */
 export function keepWork(latest: CallResult<'lesson:work'>): string | undefined {
   // The work includes the record that an earlier release has stored under its key.
-  const others = records().filter(([key]) => key !== latest?.key && key !== latest?.key + KEY_SUFFIX);
+  const others = records().filter(([key]) => key.replace(ANY_SUFFIX, '') !== latest?.key);
   storeRecords(latest?.key ? [[latest.key + KEY_SUFFIX, latest.work], ...others] : others);
   return latest?.work;
 }

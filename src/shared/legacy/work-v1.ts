@@ -6,7 +6,7 @@ import type { SavedMove } from '../lessons/draft-sandbox-lesson.ts';
 import type { Lesson, Step } from '../lessons/lesson.ts';
 import { matchChoice } from '../lessons/match-tasks.ts';
 import { UNKNOWN_OPTION } from '../lessons/place-work.ts';
-import type { Revision, StoredWork } from '../lessons/work-format.ts';
+import type { Revision, StoredWork, TaskWork } from '../lessons/work-format.ts';
 import { checkMoveCount, checksumOf, decode, savedMoves } from '../link-format.ts';
 import { upgradeLine } from './console-v1.ts';
 import { asWritten, sandboxInFormat1 } from './lesson-v1.ts';
@@ -81,9 +81,10 @@ function withMovedAnswers(old: WorkV1, { steps }: Lesson): WorkV1 {
 
 function upgradeWork(old: WorkV1, lesson: Lesson, isSameScript: boolean): StoredWork {
   const { answers, changed } = upgradeAnswers(old, lesson);
+  const isEdited = !hasSameStructure(old, lesson) || !hasTitle(old, lesson) || !hasOptions(old, lesson);
   const revision = revisionWith(lesson, (step, kind) => {
     const [answer, goal] = [answers[step], old.goals[step]];
-    if (kind === 'goal') return goal && upgradeGoal({ ...goal, moves: upgradeMoves(goal.moves) });
+    if (kind === 'goal') return goal && upgradeGoalV1(goal, isEdited);
     const options = lesson.steps[step - 1]?.question?.options ?? [];
     const texts = optionsOf(answer?.choice).map((position) => options[position - 1] ?? '');
     return answer && upgradeAnswer(answer, texts);
@@ -96,6 +97,13 @@ function upgradeWork(old: WorkV1, lesson: Lesson, isSameScript: boolean): Stored
     stop: old.stop,
     revisions: [isSameScript ? revision : { ...revision, script: '' }, withUnknownOptions(changed, lesson)],
   };
+}
+
+/** The work does not record the text of a goal, so after any edit of the lesson the goal may differ. */
+function upgradeGoalV1(goal: WorkV1['goals'][string], isEdited: boolean): Omit<TaskWork, 'text'> {
+  const work = upgradeGoal({ ...goal, moves: upgradeMoves(goal.moves) });
+  if (!isEdited) return work;
+  return { ...work, attempts: work.attempts?.map((attempt) => ({ ...attempt, goalChecksum: null })) };
 }
 
 /** `changed` holds the answers whose option the lesson no longer has. */
@@ -136,9 +144,13 @@ function upgradeMoves(moves: readonly SavedMove[]): SavedMove[] {
 }
 
 function hasStructure(old: WorkV1, lesson: Lesson): boolean {
+  return hasSameStructure(old, lesson) || isListed(old, lesson);
+}
+
+function hasSameStructure(old: WorkV1, lesson: Lesson): boolean {
   // A page without solutions has the checksum without answers.
   const checksums = [structureChecksum(lesson, true), structureChecksum(lesson, false), textChecksum(lesson)];
-  return checksums.includes(old.version.slice(0, 8)) || isListed(old, lesson);
+  return checksums.includes(old.version.slice(0, 8));
 }
 
 function isListed({ version }: WorkV1, { earlierChecksums = [] }: Lesson): boolean {

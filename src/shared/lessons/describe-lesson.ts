@@ -107,7 +107,7 @@ function tasksOf({ nodes, steps }: Lesson): { step: number; task: StoredTask }[]
 }
 
 /** A reset discards the earlier commands, but `logs` keeps the rules. */
-function withCommand(commands: readonly string[], line: string): string[] {
+export function withCommand(commands: readonly string[], line: string): string[] {
   if (!isReset(line)) return [...commands, line];
   return /^\s*sandbox/i.test(line) ? [] : [...commands.filter((each) => /^\s*rule/i.test(each)), line];
 }

@@ -66,6 +66,10 @@ export interface Observation {
   writes: WriteReport;
   /** What the console said to the step's last command, and the pending requests that the step finished; null before the first. */
   reply: Reply | null;
+  /** In a goal, the latest key command and its result. It describes an unmet `answer` or `refused`. */
+  latestRequest?: string;
+  /** In a goal, the nodes that have recovered their files since its start. */
+  recoveredIds?: readonly NodeId[];
   /** The cluster is so many times slower than usual. */
   pace: number;
   /** The result of `inquire`. */
@@ -243,8 +247,12 @@ export const EXPECTATIONS: readonly Kind[] = [
     pattern: /^damage found$/,
     label: () => 'A corrupt log record is detected',
     // A node says it while it starts, which is before the command that starts it is done.
-    holds: ({ view, since }) =>
-      view.nodes.some(({ recovery }) => recovery.some(({ rule, at }) => rule === 'W8' && at >= since.from)),
+    holds: ({ view, since, recoveredIds }) =>
+      view.nodes.some(({ process, recovery }) =>
+        recovery.some(
+          ({ rule, at }) => rule === 'W8' && (recoveredIds?.includes(process.nodeId) ?? at >= since.from),
+        ),
+      ),
     instead: () => 'no node has detected a corrupt record',
   },
   {
@@ -253,8 +261,8 @@ export const EXPECTATIONS: readonly Kind[] = [
     label: () => 'The command fails',
     time: AT_ONCE,
     holds: ({ reply }) => repliesIn(reply).some(({ ok }) => !ok),
-    instead: ({ reply }) =>
-      reply === null ? 'the step has no command' : `the command succeeded: ${reply.text}`,
+    instead: ({ reply, latestRequest }) =>
+      latestRequest ?? (reply === null ? 'the step has no command' : `the command succeeded: ${reply.text}`),
   },
   {
     example: 'answer blue',
@@ -267,7 +275,8 @@ export const EXPECTATIONS: readonly Kind[] = [
           [each, escapeInvisible(each), shownValue(each)].includes(text),
         ),
       ),
-    instead: ({ reply }) => (reply === null ? 'the step has no command' : describeReply(reply)),
+    instead: ({ reply, latestRequest }) =>
+      latestRequest ?? (reply === null ? 'the step has no command' : describeReply(reply)),
   },
   {
     example: 'reads refused on n2 within 5s',
@@ -379,7 +388,7 @@ export function lossWords({ lost, acknowledged }: Pick<WriteReport, 'lost' | 'ac
     : `${lost} of ${acknowledged} acknowledged writes are missing`;
 }
 
-export function highestTerm({ nodes }: ClusterView): number {
+export function highestTerm({ nodes }: Pick<ClusterView, 'nodes'>): number {
   return Math.max(0, ...nodes.map(termOf));
 }
 

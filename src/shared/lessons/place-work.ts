@@ -2,6 +2,7 @@
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import type { GoalResult } from '../../analysis/model/work-summary.ts';
 import { describeLesson, identityOf } from './describe-lesson.ts';
+import { goalChecksum } from './goal-checksum.ts';
 import type { Lesson } from './lesson.ts';
 import { matchChoice, matchTasks } from './match-tasks.ts';
 import { compareAnswers, mergeTaskWork } from './merge-work.ts';
@@ -25,14 +26,16 @@ export interface PlacedAnswer {
 export interface PlacedAttempt extends StoredAttempt {
   /** Whether the attempt was made in the current version of the lesson, so that `isSolved` still holds. */
   isCurrent: boolean;
-  /** Whether the goal had other expectations when the attempt was made. */
-  hadOtherExpectations: boolean;
+  /** Whether the goal differed in any way when the attempt was made, or the work cannot show that it did not. */
+  isEdited: boolean;
+  /** Set if the attempt was made for a goal that has no match in the lesson, and may be an earlier form of this one. */
+  isUnplaced?: true;
   /** The use of the solution, if these moves reach the goal. */
   solution: GoalResult['solution'];
 }
 
 export interface PlacedGoal {
-  /** Every solution, oldest first, and then the latest attempt if it is unsolved. */
+  /** Every solution, oldest first, then the latest attempt if it is unsolved, and then those with `isUnplaced`. */
   attempts: readonly PlacedAttempt[];
   hints: number;
   /** The use of the solution, unless an attempt reaches the goal. */
@@ -47,7 +50,7 @@ export interface PlacedWork {
   goals: Record<string, PlacedGoal>;
   /** The steps whose question has no answer, but may be the edited form of one that had. */
   changedSteps: readonly number[];
-  /** The answers and moves that could not be placed. */
+  /** The answers that could not be placed, and the moves that no goal can have received. */
   unplaced: readonly TaskWork[];
 }
 
@@ -56,6 +59,8 @@ interface Found {
   old: StoredTask;
   work: TaskWork;
   isCurrent: boolean;
+  /** The checksum of the script of that revision. */
+  script: string;
 }
 
 /** Throws if an answer is not one of its question's options. */
@@ -69,7 +74,11 @@ export function placeWork(revisions: readonly Revision[], lesson: Lesson): Place
     const step = steps[index] ?? 0;
     const forms = found.get(task) ?? [];
     if (task.kind === 'goal') {
-      if (forms.length > 0 || changed.has(task)) goals[step] = placeGoal(forms, task, changed.has(task));
+      const isChanged = changed.has(task);
+      if (forms.length === 0 && !isChanged) continue;
+      const goal = placeGoal(forms, task, lesson, step);
+      const others = isChanged ? unplaced.flatMap(unplacedAttempts) : [];
+      goals[step] = { ...goal, attempts: [...goal.attempts, ...others], isChanged };
       continue;
     }
     const answer = placeAnswer(forms, task);
@@ -79,7 +88,13 @@ export function placeWork(revisions: readonly Revision[], lesson: Lesson): Place
     unplaced.push(...lost);
     if (lost.length > 0 || changed.has(task)) changedSteps.push(step);
   }
-  return { answers, goals, changedSteps, unplaced };
+  const hasChangedGoal = Object.values(goals).some(({ isChanged }) => isChanged);
+  return {
+    answers,
+    goals,
+    changedSteps,
+    unplaced: unplaced.filter(({ answer }) => answer || !hasChangedGoal),
+  };
 }
 
 /** `changed` holds the tasks that a revision with unplaced work of their kind did not have. */
@@ -102,7 +117,7 @@ function locate(
       if (work === undefined) continue;
       if (optionsOf(work.answer?.choice).some((position) => position > old.parts.length))
         throw new Error(UNKNOWN_OPTION);
-      if (task !== undefined) found.get(task)?.push({ old, work, isCurrent });
+      if (task !== undefined) found.get(task)?.push({ old, work, isCurrent, script: revision.script });
       else if (work.answer ?? work.attempts) {
         unplaced.push(work);
         lostKinds.add(old.kind);
@@ -135,22 +150,47 @@ function placeAnswer(forms: readonly Found[], task: StoredTask): PlacedAnswer {
   };
 }
 
-function placeGoal(forms: readonly Found[], task: StoredTask, isChanged: boolean): PlacedGoal {
+function placeGoal(forms: readonly Found[], task: StoredTask, lesson: Lesson, step: number): PlacedGoal {
   const work = mergeTaskWork(forms.map((form) => form.work));
-  const expectations = task.parts.toSorted().join();
+  const checksum = goalChecksum(lesson, step);
+  /** Work without a checksum records the goal's text, and the rest of it only as a part of the whole script. */
+  const isUnchanged = ({ old, work: { text }, script }: Found): boolean =>
+    text === lesson.steps[step - 1]?.challenge?.goal &&
+    script === describeLesson(lesson).revision.script &&
+    old.parts.join() === task.parts.join() &&
+    old.scenario?.commands === task.scenario?.commands;
   const attempts = (work.attempts ?? []).map((attempt): PlacedAttempt => {
     // A solution that was found within an earlier attempt has that attempt's time, but fewer moves.
     const sources = forms.filter((form) =>
       form.work.attempts?.some(({ at, moves }) => at === attempt.at && moves.length === attempt.moves.length),
     );
+    const recorded = attempt.goalChecksum;
     return {
       ...attempt,
-      isCurrent: sources.some(({ isCurrent }) => isCurrent),
-      hadOtherExpectations: sources.every(({ old }) => old.parts.toSorted().join() !== expectations),
+      goalText: goalTextOf(attempt, sources[0]?.work ?? work),
+      isCurrent: sources.some(({ isCurrent }) => isCurrent) && (recorded ?? checksum) === checksum,
+      isEdited: recorded === undefined ? !sources.some(isUnchanged) : recorded !== checksum,
       solution: solutionUse(work, attempt.at),
     };
   });
-  return { attempts, hints: work.hints ?? 0, solution: solutionUse(work, Number.MAX_VALUE), isChanged };
+  return { attempts, hints: work.hints ?? 0, solution: solutionUse(work, Number.MAX_VALUE) };
+}
+
+function unplacedAttempts(work: TaskWork): PlacedAttempt[] {
+  return (work.attempts ?? []).map((attempt) => ({
+    ...attempt,
+    goalText: goalTextOf(attempt, work),
+    isSolved: false,
+    isCurrent: false,
+    isEdited: true,
+    isUnplaced: true,
+    solution: solutionUse(work, attempt.at),
+  }));
+}
+
+/** Returns the text that the reader saw, if the work records it. */
+function goalTextOf(attempt: StoredAttempt, { text }: TaskWork): string | undefined {
+  return attempt.goalText ?? (attempt.goalChecksum === undefined ? text : undefined);
 }
 
 /** Returns how the solution was used, for a reader who reached the goal at `solvedAt`. */

@@ -1,6 +1,7 @@
 // Reads the work in a link, in any version, for the page and for the grader.
 import { isWorkV1, readWorkV1 } from '../legacy/work-v1.ts';
 import { isWorkV2, readWorkV2 } from '../legacy/work-v2.ts';
+import { isWorkV3, readWorkV3 } from '../legacy/work-v3.ts';
 import { describeLesson } from './describe-lesson.ts';
 import type { Lesson } from './lesson.ts';
 import { decodeWork, type StoredWork } from './work-format.ts';
@@ -23,7 +24,8 @@ export function readWork(link: string, name: string, lesson: Lesson): LinkedWork
 
 /** Reads work that names its lesson. Throws if it is damaged. */
 export function readRecord(text: string, lesson: Lesson): StoredWork {
-  return isWorkV2(text) ? readWorkV2(text, lesson) : decodeWork(text);
+  if (isWorkV2(text)) return readWorkV2(text, lesson);
+  return isWorkV3(text) ? readWorkV3(text) : decodeWork(text);
 }
 
 /** Returns whether the lesson was edited after the work was saved, so that its stop and current moves no longer apply. */

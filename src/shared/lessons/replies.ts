@@ -33,6 +33,6 @@ export function resultLines(finished: readonly FinishedRequest[]): ConsoleLine[]
   return finished.map((request) => ({ tone: 'value', text: resultText(request) }));
 }
 
-function resultText({ line, ok, text }: FinishedRequest): string {
+export function resultText({ line, ok, text }: Omit<FinishedRequest, 'number'>): string {
   return `${line} ${ok ? 'returned' : 'failed:'} ${text}`;
 }

@@ -2,8 +2,9 @@
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ConsoleReceipt } from '../../analysis/model/console-line.ts';
 import type { LessonStall, LessonStop } from '../../analysis/model/lesson-view.ts';
-import type { ClusterRequests, WriteReport } from './expectation.ts';
+import type { ClusterRequests, Observation, WriteReport } from './expectation.ts';
 import type { Question, SavedHistory } from './lesson.ts';
+import type { NodeHistory } from './node-history.ts';
 
 interface LineReply {
   ok: boolean;
@@ -47,6 +48,22 @@ export interface Outcome {
   found?: string;
   /** Set if the reader chose to continue without it. */
   isSkipped?: true;
+}
+
+/** What a run remembers of its earlier instructions. */
+export interface RunMemory {
+  reply: Observation['reply'];
+  history: NodeHistory;
+  /** The last question, as it was asked. */
+  asked: { step: number; question: Question } | null;
+  /** Describes the present state. */
+  happened: string | null;
+}
+
+/** What the moves since the start of a goal have done. */
+export interface GoalProgress extends Pick<Observation, 'reply' | 'latestRequest' | 'recoveredIds'> {
+  /** The state before the first move. Undefined if there is no move. */
+  start: Pick<ClusterView, 'nodes'> | undefined;
 }
 
 export type Tell = (event: LessonEvent) => void | Promise<void>;

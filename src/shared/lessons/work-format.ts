@@ -17,7 +17,15 @@ const answer = z.object({
   /** The page had solutions, so the first answer counts instead of the latest. */
   isFinal: z.boolean(),
 });
-const attempt = z.object({ moves: savedMoves, isSolved: z.boolean(), at: time });
+const attempt = z.object({
+  moves: savedMoves,
+  isSolved: z.boolean(),
+  at: time,
+  /** The goal as the reader saw it. Absent in work before version 4. */
+  goalText: z.string().optional(),
+  /** See `goalChecksum`. Absent in work before version 4, or null if that shows only that the lesson has changed. */
+  goalChecksum: z.string().nullable().optional(),
+});
 const taskWork = z.object({
   /** The question or the goal, for a report. */
   text: z.string(),
@@ -105,12 +113,12 @@ export function encodeWork({ version, ...rest }: StoredWork): string {
   const json = JSON.stringify({ version, ...rest }, (key, value: unknown) =>
     Array.isArray(value) && ['moves', 'current'].includes(key) ? value.map(formatMove) : value,
   );
-  return encode(3, json, WORK_CHARACTERS_MAX);
+  return encode(4, json, WORK_CHARACTERS_MAX);
 }
 
-/** Reads version 3. The earlier versions have their own readers in ../legacy. */
-export function decodeWork(link: string): StoredWork {
-  const work = decode(link, ['3'], storedWork, WORK_CHARACTERS_MAX);
+/** Reads version 4, or the `version` that has the same fields. The earlier versions have their readers in ../legacy. */
+export function decodeWork(link: string, version = '4'): StoredWork {
+  const work = decode(link, [version], storedWork, WORK_CHARACTERS_MAX);
   const attempts = taskWorks(work.revisions).flatMap((each) => each.attempts ?? []);
   for (const { moves } of attempts) checkMoveCount(moves.length);
   if (work.current !== 'solution') checkMoveCount(work.current.length);

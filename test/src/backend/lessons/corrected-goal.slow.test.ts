@@ -1,4 +1,4 @@
-// A teacher corrects the expectations of a goal after a student has made moves for it.
+// A teacher corrects a goal after a student has made moves for it.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { Random } from '../../../../engine/platform/random.ts';
@@ -6,8 +6,11 @@ import { WorkRecord } from '../../../../src/backend/lessons/work-record.ts';
 import { inGradingSandbox } from '../../../../src/cli/panel/grading-sandbox.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { placeWork } from '../../../../src/shared/lessons/place-work.ts';
+import { readWork } from '../../../../src/shared/lessons/read-work.ts';
+import { encodeWork } from '../../../../src/shared/lessons/work-format.ts';
+import { encode } from '../../../../src/shared/link-format.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
-import { lessonOf, workOn } from '../../shared/lessons/sample-work.ts';
+import { lessonOf } from '../../shared/lessons/sample-work.ts';
 
 const lessonWith = (expectations, goal = {}) =>
   lessonOf([
@@ -17,8 +20,10 @@ const lessonWith = (expectations, goal = {}) =>
 const check = (lesson, goals) => inGradingSandbox(lesson, (host) => host.checkGoals(lesson, goals));
 
 function revisionsOn(lesson, lines, isSolved = false) {
-  const attempts = [{ moves: lines.map((line) => ({ line, ok: true })), isSolved, at: 1000 }];
-  return workOn(lesson, {}, { 2: { attempts } }).revisions;
+  const record = new WorkRecord(lesson);
+  const moves = lines.map((line) => ({ line, ok: true }));
+  record.addMoves(2, moves, isSolved, lesson.steps[1].challenge.goal);
+  return record.revisions;
 }
 
 async function grade(lesson, revisions) {
@@ -57,9 +62,98 @@ test.each(seedsFrom(SEED, 4 * VOLUME))(
 
 const PASSING = ['timeout n2', 'settle', 'timeout n1', 'settle'];
 
-test('an unsolved attempt is not reached if only other parts of the lesson were edited', async () => {
-  const revisions = revisionsOn(lessonWith(['n3 leads'], { goal: 'Do that.' }), PASSING);
-  expect(await grade(lessonWith(['n3 leads']), revisions)).toMatchObject({ result: 'notReached' });
+const SETUP = { do: ['timeout n1', 'settle'] };
+const GOAL = {
+  goal: 'Store x on n1.',
+  allow: ['timeout', 'settle', 'write', 'kill'],
+  hints: ['Write it.'],
+  solution: ['at n1 set x 1', 'settle'],
+  expect: ['n1 stores x = 1'],
+};
+const fileWith = (goal = {}, setup = SETUP, settings = {}) =>
+  parseLesson(
+    JSON.stringify({
+      title: 'Quiz',
+      format: 2,
+      sandbox: 'paper',
+      steps: [setup, { ...GOAL, ...goal }],
+      ...settings,
+    }),
+  );
+const EDITS = {
+  text: fileWith({ goal: 'Store x everywhere.' }),
+  'case of the text': fileWith({ goal: 'Store X on n1.' }),
+  introduction: fileWith({ say: 'The value must be 1.' }),
+  hints: fileWith({ hints: ['Write 1.'] }),
+  expectations: fileWith({ expect: ['n1 stores x = 1', 'no election'] }),
+  rule: fileWith({ rule: 'one-vote' }),
+  'narrower moves': fileWith({ allow: ['settle', 'write'] }),
+  'wider moves': fileWith({ allow: undefined }),
+  'commands before it': fileWith({}, { do: [...SETUP.do, 'timeout n1', 'settle'] }),
+  cluster: fileWith({}, SETUP, { nodes: 5 }),
+  'initial rules': fileWith({}, SETUP, { sandbox: true }),
+  'text and rule': fileWith({ goal: 'Break it.', rule: 'one-vote' }),
+  'text and expectations': fileWith({ goal: 'Commit an entry.', expect: ['n1 has commit index 1'] }),
+};
+const MISSES = [
+  ['at n1 set y 1', 'settle'],
+  ['at n1 set x 2', 'settle'],
+  ['timeout n1', 'settle'],
+];
+
+/** Returns the work after a round trip through a link. Version 3 lacks the fields that describe an attempt's goal. */
+function linked(revisions, version) {
+  const work = { version: '', lesson: 'quiz', id: 1, current: [], revisions };
+  const asVersion3 = (key, value) =>
+    key.startsWith('goal') ? undefined : key === 'moves' ? value.map(({ line }) => line) : value;
+  const link = version === 4 ? encodeWork(work) : encode(3, JSON.stringify(work, asVersion3));
+  return readWork(link, 'quiz', fileWith()).revisions;
+}
+
+test.each(seedsFrom(SEED, 2 * VOLUME))(
+  'after an edit of any field of a goal, no earlier attempt is "Not reached" (QUORUMLAB_SEED=%i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const pick = (items) => items[Math.floor(random.next() * items.length)];
+    const version = 3 + (seed % 2);
+    for (const [field, edited] of Object.entries(EDITS)) {
+      // Version 3 has no trace of an edit of only the hints.
+      if (version === 3 && field === 'hints') continue;
+      const isSolved = random.next() < 0.3;
+      const lines = [...pick(MISSES), ...(isSolved ? GOAL.solution : pick([['kill n2'], ...MISSES]))];
+      const report = await grade(edited, linked(revisionsOn(fileWith(), lines, isSolved), version));
+      if (isSolved && report.result === 'reached') continue;
+      const attempts = [{ goal: GOAL.goal, moves: lines }];
+      expect(report, field).toMatchObject({ result: 'needsReview', attempts });
+    }
+  },
+);
+
+test('the moves for a goal with another text and other expectations can reach the present one', async () => {
+  const revisions = revisionsOn(fileWith(), GOAL.solution, true);
+  expect(await grade(EDITS['text and expectations'], revisions)).toMatchObject({ result: 'reached' });
+});
+
+test.each([
+  [4, 'a later step', { steps: [SETUP, GOAL, { say: 'Done.' }] }, 'notReached'],
+  [3, 'a later step', { steps: [SETUP, GOAL, { say: 'Done.' }] }, 'needsReview'],
+  [3, 'the title', { title: 'Week 1' }, 'notReached'],
+])('in version %i, after an edit of %s, a miss is graded as %4$s', async (version, _, settings, result) => {
+  const revisions = linked(revisionsOn(fileWith(), MISSES[0]), version);
+  expect(await grade(fileWith({}, SETUP, settings), revisions)).toMatchObject({ result });
+});
+
+test('an attempt of version 3 counts if its window failed to notice the goal', async () => {
+  const revisions = linked(revisionsOn(fileWith(), [...GOAL.solution, 'kill n1']), 3);
+  expect(await grade(fileWith(), revisions)).toMatchObject({ result: 'reached', moves: GOAL.solution });
+});
+
+test('an edit of the solution from which a goal starts is an edit of that goal', async () => {
+  const after = (solution) => fileWith({}, { goal: 'Elect n1.', solution, expect: 'n1 leads' });
+  const revisions = revisionsOn(after(SETUP.do), MISSES[0]);
+  const edited = after([...SETUP.do, 'kill n2']);
+  const [, { result }] = await check(edited, placeWork(revisions, edited).goals);
+  expect(result).toBe('needsReview');
 });
 
 test('a violation that needs the rule to be off is found before the last move', async () => {

@@ -49,9 +49,12 @@ test('old marks and records without a page stay for the other pages', () => {
   expect(state()).toEqual([true, true, ['1.old', '2.quiz']]);
 });
 
-test('a record replaces that of 0.11.0, but under a key that an open tab of that release does not write', () => {
-  visit('/e/');
-  items['quorumlab:lesson-work'] = '[["/e/#quiz", "2.quiz"]]';
-  keepWork({ key: '/e/#quiz', work: '3.quiz' });
-  expect(JSON.parse(items['quorumlab:lesson-work'])).toEqual([['/e/#quiz v3', '3.quiz']]);
-});
+test.each(['', ' v3'])(
+  'a record replaces that of an earlier release (key suffix "%s"), but under a key that its open tabs do not write',
+  (suffix) => {
+    visit('/e/');
+    items['quorumlab:lesson-work'] = `[["/e/#quiz${suffix}", "old"]]`;
+    keepWork({ key: '/e/#quiz', work: '4.quiz' });
+    expect(JSON.parse(items['quorumlab:lesson-work'])).toEqual([['/e/#quiz v4', '4.quiz']]);
+  },
+);

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { gradeAnswers } from '../../../../src/backend/lessons/grade-answers.ts';
 import { describeLesson, revisionWith } from '../../../../src/shared/lessons/describe-lesson.ts';
+import { goalChecksum } from '../../../../src/shared/lessons/goal-checksum.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { placeWork } from '../../../../src/shared/lessons/place-work.ts';
 import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
@@ -171,10 +172,25 @@ test.each([
   expect(goals).toMatchObject({ [step]: { attempts: [{ ...SOLVED.attempts[0], isCurrent: false }] } });
 });
 
-test('a replaced goal has no moves, and is marked as changed', () => {
+test('a replaced goal is marked as changed, and receives the moves as unplaced ones', () => {
   const { goals } = edit({}, [goal('Elect n1.', 'n1 leads')], [goal('Elect n2.', 'n2 leads')], { 1: SOLVED });
-  expect(goals).toMatchObject({ 1: { attempts: [], isChanged: true } });
+  expect(goals).toMatchObject({
+    1: { attempts: [{ isUnplaced: true, goalText: 'Elect n1.' }], isChanged: true },
+  });
 });
+
+test.each(['sandbox reset', 'logs 1 | 1 | 1'])(
+  'a goal after "%s" has the same checksum without solutions',
+  (reset) => {
+    const first = { ...goal('Elect n1.', 'n1 leads'), rule: 'one-vote' };
+    const lesson = lessonOf([
+      first,
+      { do: reset },
+      { ...goal('Stop $former.', '$former is dead'), hints: ['Kill it.'] },
+    ]);
+    expect(goalChecksum(parseLesson(removeSolutions(lesson, () => {})), 3)).toBe(goalChecksum(lesson, 3));
+  },
+);
 
 test('a lesson has the same description with and without solutions, so work reveals none', () => {
   const lesson = lessonOf([ask(VOTES, COUNTS, [1, 2]), goal('Elect n1.', 'n1 leads')]);

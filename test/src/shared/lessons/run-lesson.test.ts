@@ -208,7 +208,7 @@ it('what nobody could tell has not held', async () => {
   const { outcomes } = await take('  - expect: [nothing lost for 50ms, $former is dead for 50ms]', unread);
   expect(outcomes).toMatchObject([
     { held: false, instead: 'the writes could not be read back' },
-    { held: false, instead: '$former does not identify exactly one node' },
+    { held: false, text: 'the former leader is dead for 50ms', instead: 'there is no former leader yet' },
   ]);
 });
 
