@@ -1,4 +1,5 @@
 // Builds the playground: one HTML file with the window, the backend in a worker, the lessons and the built-in recordings.
+import { byteStringFromText, textFromByteString } from '../../engine/protocol/bytes/byte-string.ts';
 import type { SearchRequest } from '../sandbox/search/types.ts';
 import { inlineWindow } from './tape-page.ts';
 import type { SearchMessage } from './what-if/report.ts';
@@ -20,6 +21,7 @@ export interface PlaygroundData {
   worker: string;
   /** The compressed built-in recordings in base64, by file name. */
   recordings: Record<string, string>;
+  /** In the page, the text of a lesson without solutions is in base64. `parsePlaygroundData` decodes it. */
   lessons: readonly PlaygroundLesson[];
   /** The fragment that applies when the address has none, without `#`. */
   start: string;
@@ -55,7 +57,11 @@ export async function playgroundPage(
   { lessons, start = '' }: PlaygroundOptions,
 ): Promise<string> {
   const built: Pick<PlaygroundData, 'worker' | 'recordings'> = JSON.parse(await read('playground.json'));
-  const data: PlaygroundData = { ...built, lessons, start: start.replace(/^#/, '') };
+  const data: PlaygroundData = {
+    ...built,
+    lessons: convertHandouts(lessons, base64OfText),
+    start: start.replace(/^#/, ''),
+  };
   // Without "<", no text can end the element or start a comment in it.
   const json = JSON.stringify(data).replaceAll('<', '\\u003c');
   const page = await inlineWindow(read, await read('index.html'));
@@ -83,9 +89,34 @@ export async function playgroundPage(
   ].join('');
 }
 
+/** Reads the JSON that `playgroundPage` has embedded. */
+export function parsePlaygroundData(json: string): PlaygroundData {
+  const data: PlaygroundData = JSON.parse(json);
+  return { ...data, lessons: convertHandouts(data.lessons, textOfBase64) };
+}
+
+/** A goal's conditions can name its solution, so a search of the file must not find them. This is not encryption. */
+function convertHandouts(
+  lessons: readonly PlaygroundLesson[],
+  convert: (text: string) => string,
+): PlaygroundLesson[] {
+  return lessons.map((lesson) =>
+    lesson.solutions === false ? { ...lesson, text: convert(lesson.text) } : lesson,
+  );
+}
+
+function base64OfText(text: string): string {
+  return btoa(byteStringFromText(text));
+}
+
+function textOfBase64(base64: string): string {
+  return textFromByteString(atob(base64)) ?? '';
+}
+
 // Node.js and browsers both have these globals, but this directory is compiled without the types of either.
 declare const crypto: { subtle: { digest(algorithm: string, data: Uint8Array): Promise<ArrayBuffer> } };
 declare function btoa(bytes: string): string;
+declare function atob(base64: string): string;
 
 async function sha256(text: string): Promise<string> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));

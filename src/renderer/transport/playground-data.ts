@@ -1,5 +1,5 @@
 // Reads what `quorumlab playground` has embedded in the page.
-import type { PlaygroundData } from '../../shared/playground-page.ts';
+import { type PlaygroundData, parsePlaygroundData } from '../../shared/playground-page.ts';
 
 const parsed = new WeakMap<Element, PlaygroundData>();
 
@@ -7,6 +7,6 @@ const parsed = new WeakMap<Element, PlaygroundData>();
 export function playgroundData(): PlaygroundData | undefined {
   const script = document.querySelector('script#playground');
   if (script === null) return undefined;
-  if (!parsed.has(script) && script.textContent) parsed.set(script, JSON.parse(script.textContent));
+  if (!parsed.has(script) && script.textContent) parsed.set(script, parsePlaygroundData(script.textContent));
   return parsed.get(script);
 }
