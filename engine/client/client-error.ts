@@ -100,6 +100,10 @@ export function ofRepetition(error: ClientError, session: WriteSession): ClientE
   return new ClientError(message, { ...error, outcome: 'unknown', session });
 }
 
+/** The advice for a write whose outcome is unknown. */
+export const UNKNOWN_WRITE_ADVICE =
+  'A read can show that the write was applied, but not that it failed, because it may be applied later';
+
 /** Returns the error's message without its advice, for a caller that gives its own. */
 export function withoutWayOut({ message, advice }: ClientError): string {
   return advice === undefined ? message : message.replace(`. ${advice}`, '');

@@ -17,7 +17,13 @@ import {
   type Settled,
   type Target,
 } from './call.ts';
-import { type ClientError, type ClientErrorCode, refusedLocally, type WriteSession } from './client-error.ts';
+import {
+  type ClientError,
+  type ClientErrorCode,
+  refusedLocally,
+  UNKNOWN_WRITE_ADVICE,
+  type WriteSession,
+} from './client-error.ts';
 import type { WriteNumbering } from './client-session.ts';
 import { LeaderFinder, type LeaderFinderListener } from './leader-finder.ts';
 import type { NodeLink, NodeLinkOptions } from './node-link.ts';
@@ -411,9 +417,9 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     const { session } = operation;
     const retry =
       session &&
-      `, or retry the write as seq ${session.seq} of session ${session.id}, which applies it at most once`;
+      `. Retry the write as seq ${session.seq} of session ${session.id}, which applies it at most once`;
     this.#settle(operation);
-    operation.fail(code, message, 'unknown', `Read the key to check${retry ?? ''}`);
+    operation.fail(code, message, 'unknown', UNKNOWN_WRITE_ADVICE + (retry ?? ''));
   }
 
   #failWithAllLinks(operation: Operation, code: ClientErrorCode, message: string): void {

@@ -18,7 +18,7 @@ export function errorWords(error: unknown, { nodes }: Pick<ClusterView, 'nodes'>
 /** Removes the advice to use a session, which the window and its console cannot do. */
 export function withoutSessionAdvice(message: string): string {
   return message
-    .replace(/, or retry the write as seq \d+ of session \S+ which applies it at most once/, '')
+    .replace(/\. Retry the write as seq \d+ of session \S+ which applies it at most once/, '')
     .replace(', and continue in a new session (open_session)', '');
 }
 

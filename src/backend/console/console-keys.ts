@@ -150,12 +150,7 @@ async function runSeparately(client: KeyClient, { operations }: Operations): Pro
 async function answerTransaction(client: KeyClient, request: TransactionRequest): Promise<Answer> {
   const { succeeded, results, receipt } = await client.txn(request);
   const done = (succeeded ? request.success : request.failure) ?? [];
-  const head: ConsoleLine = succeeded
-    ? {
-        tone: 'ok',
-        text: request.compare?.length ? 'then: the conditions hold' : 'Committed as one log entry',
-      }
-    : { tone: 'note', text: 'else: a condition does not hold' };
+  const head = transactionHeadline(request, succeeded, results);
   const confirmed = succeeded ? (request.compare ?? []).flatMap(shownByCondition) : [];
   return {
     lines: [head, ...results.map((result, at) => lineOf(done[at], result))],
@@ -164,27 +159,50 @@ async function answerTransaction(client: KeyClient, request: TransactionRequest)
   };
 }
 
+/** The Overview shows only this line, so it names the operations that had no effect. */
+function transactionHeadline(
+  { compare = [], success = [], failure = [] }: TransactionRequest,
+  succeeded: boolean,
+  results: readonly TransactionResult[],
+): ConsoleLine {
+  const committed = compare.length > 0 ? 'then: the conditions hold' : 'Committed as one log entry';
+  const text = succeeded ? committed : 'else: a condition does not hold';
+  const operations = succeeded ? success : failure;
+  const unapplied = operations.filter((_, at) => results[at]?.success === false || results[at]?.error);
+  if (unapplied.length === 0) return { tone: succeeded ? 'ok' : 'note', text };
+  const subject =
+    unapplied.length === 1 ? `${labelOf(unapplied[0])} was` : `${unapplied.length} operations were`;
+  const hasOtherWrite = operations.some((each) => !isRead(each.command) && !unapplied.includes(each));
+  const advice = hasOtherWrite ? '. To make the other writes depend on a check, use "txn if"' : '';
+  return { tone: 'note', text, suffix: `, but ${subject} not applied${advice}` };
+}
+
+function labelOf(operation: TransactionOperation | undefined): string {
+  const name = operation?.command.replace('_', '-') ?? '';
+  return operation !== undefined && 'key' in operation ? `${name} ${shownKey(operation.key)}` : name;
+}
+
 /** The result of one of several operations. */
 function lineOf(
   operation: TransactionOperation | undefined,
   result: TransactionResult | ClientError,
 ): ConsoleLine {
-  const name = operation?.command.replace('_', '-') ?? '';
-  const of = operation !== undefined && 'key' in operation ? ` ${shownKey(operation.key)}` : '';
   if (result instanceof ClientError) {
     const outcome = result.outcome === 'unknown' ? ' (outcome unknown)' : '';
     return {
       tone: 'error',
-      text: `${name}${of}: ${result.code}: ${withoutSessionAdvice(result.message)}${outcome}`,
+      text: `${labelOf(operation)}: ${result.code}: ${withoutSessionAdvice(result.message)}${outcome}`,
     };
   }
   const line = replyLine(result, operation);
-  return { ...line, tone: 'table', text: `${name}${of}: ${line.text}` };
+  return { ...line, tone: 'table', text: `${labelOf(operation)}: ${line.text}` };
 }
 
 /** The reply to a batch names its first keys, which shows how the line was split into items. */
 function replyLine(result: TransactionResult, operation: TransactionOperation | undefined): ConsoleLine {
   const line = resultLine(result, shownValue, operation);
+  if (operation?.command === 'delete' && result.success === false && String(operation.key).includes('*'))
+    return { ...line, suffix: '. A * in a key is literal; list the keys with "scan --match"' };
   if (operation?.command !== 'bulk_set' || result.success !== true || operation.items.length === 0)
     return line;
   const names = operation.items.slice(0, NAMED_KEYS_MAX).map(({ key }) => shownKey(key));

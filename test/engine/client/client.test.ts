@@ -336,7 +336,7 @@ describe('when the reply is lost', () => {
     const error = await failure(clientOf([first, second], { sessions: false }).set('k', 'v'));
     expect(error).toMatchObject({ code: 'TIMEOUT', outcome: 'unknown', attempts: 1, session: null });
     expect(withoutWayOut(error)).toMatch(/may have been applied$/);
-    expect(error.message).toBe(`${withoutWayOut(error)}. Read the key to check`);
+    expect(error.message).toMatch(/applied\. A read can show .* not that it failed, .* applied later$/);
     expect(first.requests[0]).not.toHaveProperty('seq');
     expect(second.requests).toHaveLength(0);
   });

@@ -5,6 +5,7 @@ import { ClientError } from '../../../../engine/client/client-error.ts';
 import { keyReply } from '../../../../src/backend/console/console.ts';
 import { answerKeyCommand } from '../../../../src/backend/console/console-keys.ts';
 import { leads, ScriptedNode } from '../../../engine/client/scripted-node.ts';
+import { openMemoryBackend } from '../memory-launches.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
 test('keys that come in several pages are listed up to the limit', async () => {
@@ -127,6 +128,31 @@ test('a write without a reply advises a read, and no retry in a session', async 
   const command = { type: 'operations', operations: [{ command: 'delete', key: 'a' }] } as const;
   const { lines } = await keyReply(client, command, { view: () => ({ nodes: [] }), writes: undefined });
   expect(lines).toEqual([
-    { tone: 'error', text: expect.stringMatching(/^TIMEOUT: .* Read the key to check$/) },
+    {
+      tone: 'error',
+      text: expect.stringMatching(/^TIMEOUT: .* not that it failed, because it may be applied later$/),
+    },
   ]);
+});
+
+test('the first line of a reply tells what was not applied, and why', async () => {
+  const host = await openMemoryBackend();
+  onTestFinished(() => host.close());
+  await host.started;
+  const headline = async (line: string) => {
+    const [{ tone, text, suffix = '' }] = (await host.call('console:execute', { line })).lines;
+    return `${tone}: ${text}${suffix}`;
+  };
+  expect(await headline('txn set stock 3; get none')).toBe('ok: Committed as one log entry');
+  expect(await headline('txn cas stock 5 4; set order paid')).toBe(
+    'note: Committed as one log entry, but cas stock was not applied. To make the other writes depend on a check, use "txn if"',
+  );
+  expect(await headline('txn if order exists then set stock 1 --only-if absent; del none; get order')).toBe(
+    'note: then: the conditions hold, but 2 operations were not applied',
+  );
+  expect(await headline('cas stock 3.0 2')).toBe(
+    'note: Not applied: the current value is "3". The key holds text, which must match exactly',
+  );
+  expect(await headline('cas order new paid')).toBe('note: Not applied: the current value is "paid"');
+  expect(await headline('del st*')).toContain('A * in a key is literal');
 });
