@@ -201,8 +201,10 @@ function compareAndSet(store: KeyStore, index: number, operation: Of<'cas'>): Op
   if (!equals(store, before, expected)) {
     return { type: 'cas', swapped: false, current: storedOf(before), revision: before?.revision ?? 0 };
   }
-  store.put(key, operation, index);
-  return { type: 'cas', swapped: true, current: { value, kind }, revision: index };
+  const newJson = before?.kind === ValueKind.json ? expected?.newJson : undefined;
+  const current = newJson === undefined ? { value, kind } : { value: newJson, kind: ValueKind.json };
+  store.put(key, current, index);
+  return { type: 'cas', swapped: true, current, revision: index };
 }
 
 /** Writes the longer value as bytes, even if it was JSON before: what was appended may not be valid JSON. */

@@ -41,6 +41,8 @@ export type CasCommand = {
   key: ClientKey;
   expected: ClientValue;
   value: ClientValue;
+  /** Stores the JSON that the string `value` spells if the key held JSON. Requires `orJson`, and excludes `byText`. */
+  keepJson?: boolean | undefined;
 } & OperandOptions;
 export type IncrCommand = { command: 'incr'; key: ClientKey; by?: number | bigint | undefined };
 export type ExpireCommand = {
@@ -108,6 +110,7 @@ const MEMBER_NAMES: Readonly<Record<string, string>> = {
   returnPrevious: 'return_previous',
   orJson: 'or_json',
   byText: 'by_text',
+  keepJson: 'keep_json',
   bytesFallback: 'bytes_fallback',
 };
 

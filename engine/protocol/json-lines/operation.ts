@@ -1,5 +1,6 @@
 // Parses requests on keys into operations of the state machine, whether alone on a line or inside a transaction.
-import { textFromByteString } from '../bytes/byte-string.ts';
+import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
+import { compact } from '../bytes/json-source.ts';
 import { U48_MAX } from '../bytes/little-endian.ts';
 import {
   argumentsOf,
@@ -18,6 +19,7 @@ import {
   type Presence,
   type Relation,
   SAFE_INTEGER,
+  type StoredValue,
   ValueKind,
 } from '../operations/command.ts';
 import { bytesOfBase64 } from '../operations/json-value.ts';
@@ -65,7 +67,17 @@ function casOf(body: Body, context: ParseContext): Operation {
   const expected = operandOf(body, 'expected', isEncoded ? 'base64' : body.expected_encoding, context);
   const encoding = isShared && typeof body.value !== 'string' ? undefined : body.encoding;
   const { value, kind } = storedOf(body.value, { name: 'value', encoding, context });
-  return { type: 'cas', key, expected, value, kind };
+  if (!flagOf(body, 'keep_json')) return { type: 'cas', key, expected, value, kind };
+  if (expected?.json === undefined || flagOf(body, 'by_text'))
+    invalid('"keep_json" requires "or_json", and cannot be used with "by_text"');
+  const newJson = expected.json === '' ? null : spelledJson({ value, kind }, context);
+  return { type: 'cas', key, expected: newJson === null ? expected : { ...expected, newJson }, value, kind };
+}
+
+/** Returns the JSON that a text spells, with its numbers as written. Returns null for any other value, and for a JSON string. */
+function spelledJson({ value, kind }: StoredValue, context: ParseContext): ByteString | null {
+  const text = kind === ValueKind.bytes ? textFromByteString(value) : null;
+  return text === null || jsonFormOf(text, context) === '' ? null : compact(value);
 }
 
 /** Parses the field that a `cas` or a condition compares with. Null stands for a missing key. */

@@ -12,7 +12,7 @@ const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 /** Of the requests that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
 const MEMBERS: Readonly<Record<string, readonly string[]> & Record<OwnCommandName, readonly string[]>> = {
   set: ['key', 'value', ...SET_OPTIONS],
-  cas: ['key', 'expected', 'value', 'or_json', 'by_text'],
+  cas: ['key', 'expected', 'value', 'or_json', 'by_text', 'keep_json'],
   incr: ['key', 'by'],
   expire: ['key', ...EXPIRY, 'only_if'],
   bulk_set: ['items', 'only_if'],

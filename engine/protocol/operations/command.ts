@@ -35,6 +35,8 @@ export interface Operand extends StoredValue {
   json?: ByteString;
   /** Compares JSON by its value, with numbers as exact decimals. Otherwise the stored text must match. */
   byValue?: true;
+  /** The JSON that a `cas` stores in place of its text if the key held JSON. Requires `json` and `byValue`. */
+  newJson?: ByteString;
 }
 
 export interface KeyValue extends StoredValue {
@@ -97,25 +99,43 @@ const kind: FieldCodec<ValueKind> = {
 };
 export const stored: FieldCodec<StoredValue> = fields<StoredValue>({ kind, value: byteString });
 
-const OperandForm = { missing: 0, stored: 1, textOrJson: 2, jsonByValue: 3, textOrJsonByValue: 4 } as const;
+const OperandForm = {
+  missing: 0,
+  stored: 1,
+  textOrJson: 2,
+  jsonByValue: 3,
+  textOrJsonByValue: 4,
+  withNewJson: 5,
+} as const;
 const textOrJson = fields<{ value: ByteString; json: ByteString }>({ value: byteString, json: byteString });
+const withNewJson = fields<{ value: ByteString; json: ByteString; newJson: ByteString }>({
+  value: byteString,
+  json: byteString,
+  newJson: byteString,
+});
 
 /** Encodes an operand, or null for a missing key, after a u8 that gives its form. */
 export const operand: FieldCodec<Operand | null> = {
   bytes(given) {
     if (given === null) return 1;
-    const { value, json } = given;
-    return 1 + (json === undefined ? stored.bytes(given) : textOrJson.bytes({ value, json }));
+    const { value, json, newJson } = given;
+    if (json === undefined) return 1 + stored.bytes(given);
+    if (newJson === undefined) return 1 + textOrJson.bytes({ value, json });
+    return 1 + withNewJson.bytes({ value, json, newJson });
   },
   write(bytes, offset, given) {
     if (given === null) {
       bytes[offset] = OperandForm.missing;
       return offset + 1;
     }
-    const { value, json } = given;
+    const { value, json, newJson } = given;
     if (json === undefined) {
       bytes[offset] = given.byValue ? OperandForm.jsonByValue : OperandForm.stored;
       return stored.write(bytes, offset + 1, given);
+    }
+    if (newJson !== undefined) {
+      bytes[offset] = OperandForm.withNewJson;
+      return withNewJson.write(bytes, offset + 1, { value, json, newJson });
     }
     bytes[offset] = given.byValue ? OperandForm.textOrJsonByValue : OperandForm.textOrJson;
     return textOrJson.write(bytes, offset + 1, { value, json });
@@ -128,6 +148,8 @@ export const operand: FieldCodec<Operand | null> = {
     if (form === OperandForm.jsonByValue) return { ...stored.read(reader), byValue: true };
     if (form === OperandForm.textOrJsonByValue)
       return { ...textOrJson.read(reader), kind: ValueKind.bytes, byValue: true };
+    if (form === OperandForm.withNewJson)
+      return { ...withNewJson.read(reader), kind: ValueKind.bytes, byValue: true };
     return reader.fail(`invalid presence flag ${form}`);
   },
 };

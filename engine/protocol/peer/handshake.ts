@@ -21,7 +21,7 @@ import { crc32 } from '../bytes/crc32.ts';
 import { readU16, readU32, readU48, writeU16, writeU32, writeU48 } from '../bytes/little-endian.ts';
 
 /** Raised whenever nodes of the version before could not read what this one sends. */
-export const PEER_VERSION = 9;
+export const PEER_VERSION = 10;
 export const HANDSHAKE_HEAD_BYTES = 34;
 export const HANDSHAKE_BYTES_MAX = 1024;
 export const CLUSTER_ID_BYTES_MAX = 64;

@@ -170,6 +170,7 @@ function operationOf(operation: Operation): TransactionOperation {
         ...itemOf(operation),
         expected: clientValue(operation.expected),
         ...operandOptions(operation.expected),
+        ...(operation.expected?.newJson !== undefined && { keepJson: true }),
       };
     case 'incr':
       return { command: 'incr', key: decode(operation.key), by: BigInt(operation.by) };

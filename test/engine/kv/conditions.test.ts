@@ -160,6 +160,37 @@ describe('[K5] JSON values', () => {
   });
 });
 
+describe('[K5] a cas with keep_json', () => {
+  const cas = (expected, value, options) =>
+    lineMembers({
+      command: 'cas',
+      key: 'balance',
+      expected,
+      value,
+      orJson: true,
+      keepJson: true,
+      ...options,
+    });
+
+  it.each([
+    [{ a: 1, b: 2 }, '{"b":2,"a":1}', '{ "é": 1.10 }', { value: '{"\xc3\xa9":1.10}', kind: 1 }],
+    [5, '5', 'null', { value: 'null', kind: 1 }],
+    [5, '5', 'sold', { value: 'sold', kind: 0 }],
+    [5, '5', '"6"', { value: '"6"', kind: 0 }],
+    [5, '5', '007', { value: '007', kind: 0 }],
+    ['5', '5', '[ 6 ]', { value: '[ 6 ]', kind: 0 }],
+    ['me', 'me', '6', { value: '6', kind: 0 }],
+  ])('on %j from %s to %s stores %j', (stored, expected, value, current) => {
+    const machine = machineWith(stored);
+    expect(send(machine, cas(expected, value))).toMatchObject({ swapped: true, current });
+    expect(send(machine, cas('other', 'x'))).toMatchObject({ swapped: false, current });
+  });
+
+  it.each([{ orJson: false }, { byText: true }])('is rejected with %j', (options) => {
+    expect(JSON.stringify(send(machineWith(5), cas('5', '6', options)))).toContain('INVALID_ARGUMENT');
+  });
+});
+
 describe('[K14] a key that is missing since a revision', () => {
   const set = (key) => ({ type: 'set', key, value: 'v', kind: 0 });
   const remove = { type: 'delete', key: 'k' };

@@ -87,6 +87,19 @@ const GOLDEN: readonly [Proposal, string][] = [
     },
     '0105' + '016b' + '04' + '0131' + '0131' + '00' + '0176',
   ],
+  [
+    {
+      command: {
+        type: 'cas',
+        key: 'k',
+        expected: { value: '1', json: '1', newJson: '2', kind: 0, byValue: true },
+        value: '2',
+        kind: 0,
+      },
+      session: null,
+    },
+    '0105' + '016b' + '05' + '0131' + '0131' + '0132' + '00' + '0132',
+  ],
 ];
 
 /** Behind version, code and no session; these never change either. */

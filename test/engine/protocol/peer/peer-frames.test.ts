@@ -120,7 +120,7 @@ describe('peer frames', () => {
     expect(greeted().push(encode(message))).toMatchObject([message]);
   });
 
-  it('golden: version 9 on the wire', () => {
+  it('golden: version 10 on the wire', () => {
     const head = '01000000' + '02000000' + '030000000000';
     const asked = { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const;
     const committed = {
@@ -332,9 +332,9 @@ describe('peer frames', () => {
 });
 
 describe('the handshake', () => {
-  it('golden: version 9', () => {
+  it('golden: version 10', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a09002600');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a0a002600');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
       '01000000' + '02000000' + '04' + '00' + '0000' + '060504030201' + '64656d6f',
     );
