@@ -1,6 +1,6 @@
 title: A blind retry
 about: The leader dies between a commit and its reply. A retry sells a second ticket, unless the client has a session.
-format: 2
+format: 3
 isolated: true
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: "Challenge: logs that disagree"
 about: Without the consistency check, make two logs share an entry but differ before it (§5.3).
-format: 2
+format: 3
 sandbox: legacy-paper
 earlier-checksums: ["d3f7f329"]
 steps:

@@ -1,6 +1,6 @@
 title: "Challenge: Figure 8 on three nodes"
 about: Without the current-term rule, commit an old entry and then lose it (§5.4.2).
-format: 2
+format: 3
 sandbox: legacy-paper
 earlier-checksums: ["a2c69a0c"]
 steps:

@@ -1,6 +1,6 @@
 title: "Challenge: a leader that is behind"
 about: Without the election restriction, elect a leader that lacks a committed entry (§5.4.1).
-format: 2
+format: 3
 sandbox: legacy-paper
 earlier-checksums: ["1590e447"]
 steps:

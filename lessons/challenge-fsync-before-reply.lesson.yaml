@@ -1,6 +1,6 @@
 title: "Challenge: a write that disappears"
 about: Without fsync, lose a write that the cluster has acknowledged (Figure 2).
-format: 2
+format: 3
 sandbox: legacy-paper
 earlier-checksums: ["eed7023d"]
 steps:

@@ -1,6 +1,6 @@
 title: "Challenge: two leaders"
 about: Without the one-vote rule, elect two leaders in one term (§5.2).
-format: 2
+format: 3
 sandbox: legacy-paper
 earlier-checksums: ["11344e5f"]
 steps:

@@ -1,6 +1,6 @@
 title: "Challenge: a stale read"
 about: Without read confirmation, make a read return a value that was already replaced (§8).
-format: 2
+format: 3
 sandbox: legacy-paper
 earlier-checksums: ["043539da"]
 steps:

@@ -1,6 +1,6 @@
 title: "Challenge: find the bug"
 about: A follower deletes every entry after a request's last one. Show a sequence that loses a committed entry (§5.3).
-format: 2
+format: 3
 sandbox: legacy-paper
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: Compaction and a snapshot transfer
 about: A snapshot replaces the log, so a node that missed those entries must receive the snapshot.
-format: 2
+format: 3
 isolated: true
 steps:
   - show: snapshots

@@ -1,6 +1,6 @@
 title: The disk is full
 about: The leader runs out of disk space, and no acknowledged write is lost.
-format: 2
+format: 3
 earlier-checksums: ["7f9d5242", "d719f01e"]
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: The leader's disk hangs
 about: The leader still sends heartbeats but cannot persist any entry.
-format: 2
+format: 3
 earlier-checksums: ["16907e56", "cec2b5dc"]
 steps:
   - show: stage

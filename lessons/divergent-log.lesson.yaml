@@ -1,6 +1,6 @@
 title: Repair of a divergent log
 about: The consistency check finds a conflicting entry, and the leader replaces it (§5.3).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["1a89146c"]
 steps:

@@ -1,6 +1,6 @@
 title: The election restriction
 about: A candidate that lacks a committed entry cannot win (§5.4.1).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["43cada5c"]
 steps:

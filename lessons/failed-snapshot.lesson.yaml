@@ -1,6 +1,6 @@
 title: A failed snapshot
 about: An I/O error during a snapshot leaves the previous snapshot and the log intact.
-format: 2
+format: 3
 nodes: 1
 isolated: true
 earlier-checksums: ["58cb9915", "0cd9cb76"]

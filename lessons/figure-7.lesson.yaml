@@ -1,6 +1,6 @@
 title: Figure 7
 about: Crashes leave seven different logs, and one leader repairs them all (§5.3).
-format: 2
+format: 3
 sandbox: paper
 nodes: 7
 earlier-checksums: ["c20389ee"]

@@ -1,6 +1,6 @@
 title: Figure 8, the other ending
 about: An entry of the leader's own term commits the entries before it (§5.4.2).
-format: 2
+format: 3
 sandbox: paper
 nodes: 5
 earlier-checksums: ["197d1075"]

@@ -1,6 +1,6 @@
 title: Figure 8
 about: An entry of an earlier term is on a majority and is still overwritten (§5.4.2).
-format: 2
+format: 3
 sandbox: paper
 nodes: 5
 earlier-checksums: ["a5ead8d6"]

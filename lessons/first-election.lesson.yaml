@@ -1,6 +1,6 @@
 title: A first election
 about: A follower times out, collects votes and becomes the leader (Raft paper §5.1, §5.2).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["069ea5c5"]
 steps:

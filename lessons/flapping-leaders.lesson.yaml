@@ -1,6 +1,6 @@
 title: Flapping leaders
 about: One broken link causes election after election, in a model of Cloudflare's incident of November 2020 (dissertation §9.6).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["528e7608"]
 steps:

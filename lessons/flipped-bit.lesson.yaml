@@ -1,6 +1,6 @@
 title: A flipped bit
 about: A disk silently corrupts one record of a follower's log.
-format: 2
+format: 3
 earlier-checksums: ["a6a42db6", "feabbff4"]
 steps:
   - show: stage

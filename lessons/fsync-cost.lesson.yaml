@@ -1,6 +1,6 @@
 title: The cost of fsync
 about: A client that waits for each reply cannot write faster than the disks complete fsync.
-format: 2
+format: 3
 isolated: true
 steps:
   - show: group-commit

@@ -1,6 +1,6 @@
 title: fsync and a power cut
 about: A node must store an entry durably before it acknowledges the entry (Figure 2).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["83a0a790"]
 steps:

@@ -1,6 +1,6 @@
 title: Group commit
 about: Concurrent writes share one fsync, so a slow disk limits latency more than throughput.
-format: 2
+format: 3
 isolated: true
 earlier-checksums: ["5a5aa852", "764d9941"]
 steps:

@@ -1,6 +1,6 @@
 title: Changing members with joint consensus
 about: A new node replaces the leader, and at no point can two majorities decide independently (§6, Figures 10 and 11).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["0389aa06"]
 steps:

@@ -1,6 +1,6 @@
 title: A late AppendEntries
 about: A delayed request must not shorten a follower's log (Figure 2, AppendEntries receiver step 3).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["9ac12f1e"]
 steps:

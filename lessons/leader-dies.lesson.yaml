@@ -1,6 +1,6 @@
 title: The leader dies
 about: The leader of three nodes is killed while a client is writing.
-format: 2
+format: 3
 earlier-checksums: ["0b126903", "fe4c562c"]
 steps:
   - show: stage

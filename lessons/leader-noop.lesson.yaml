@@ -1,6 +1,6 @@
 title: A new leader's no-op
 about: A new leader must commit an entry of its own term before it can answer reads (§8).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["a072d627"]
 steps:

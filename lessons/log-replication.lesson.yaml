@@ -1,6 +1,6 @@
 title: Log replication and commit
 about: One write is appended, replicated, committed and applied (§5.3).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["3d66473a"]
 steps:

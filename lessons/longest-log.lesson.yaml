@@ -1,6 +1,6 @@
 title: Why not elect the longest log?
 about: An edited election restriction compares only the lengths of logs, and loses a committed write (§5.4.1).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["b6dd0c0b"]
 steps:

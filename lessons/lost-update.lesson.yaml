@@ -1,6 +1,6 @@
 title: A lost update
 about: Two clients read and write one balance. Transactions keep both deposits.
-format: 2
+format: 3
 isolated: true
 earlier-checksums: ["384037b4"]
 steps:

@@ -1,6 +1,6 @@
 title: When fsync lies
 about: If every disk reports an fsync that it did not perform, a power cut loses acknowledged writes.
-format: 2
+format: 3
 isolated: true
 loses: true
 earlier-checksums: ["da7a0e4f", "7ad7332b"]

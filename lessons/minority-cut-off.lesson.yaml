@@ -1,6 +1,6 @@
 title: A partitioned follower rejoins
 about: Pre-vote keeps a returning node from disrupting the leader.
-format: 2
+format: 3
 earlier-checksums: ["63bdef47", "bf7a1ddd"]
 steps:
   - show: stage

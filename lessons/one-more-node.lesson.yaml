@@ -1,6 +1,6 @@
 title: Adding a node
 about: The old and new majorities must overlap during a membership change.
-format: 2
+format: 3
 earlier-checksums: ["a32a9300", "7dbfee60"]
 steps:
   - show: members

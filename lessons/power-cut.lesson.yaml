@@ -1,6 +1,6 @@
 title: All nodes lose power
 about: Every node stops at the same moment, while writes are in flight.
-format: 2
+format: 3
 earlier-checksums: ["28ec117d", "10eb9c5c"]
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: Pre-vote
 about: An isolated follower deposes a healthy leader, unless it asks first (Ongaro's Raft dissertation §9.6).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["b4b538ee"]
 steps:

@@ -1,6 +1,6 @@
 title: Recovery
 about: A start loads the newest snapshot and replays only the log after it.
-format: 2
+format: 3
 isolated: true
 steps:
   - show: snapshots

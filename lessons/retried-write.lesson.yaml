@@ -1,6 +1,6 @@
 title: A retried write
 about: A client that gets no reply must retry, and the write must still be applied only once (§8).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["9a0a568e"]
 steps:

@@ -1,6 +1,6 @@
 title: A rolling restart
 about: Each node is restarted in turn while a client keeps writing.
-format: 2
+format: 3
 earlier-checksums: ["8a52e391", "1fb75fbb"]
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: A slow follower
 about: One of three nodes has a high network latency to the leader.
-format: 2
+format: 3
 earlier-checksums: ["a0682d31", "b6d12d9c"]
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: A follower that needs a snapshot
 about: A snapshot replaces committed entries, and the leader sends it to a follower that lacks them (§7, Figures 12 and 13).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["ad0fdbad"]
 steps:

@@ -1,6 +1,6 @@
 title: A stale read
 about: A deposed leader must not answer a read from its own state (§8).
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["cf8a74ca"]
 steps:

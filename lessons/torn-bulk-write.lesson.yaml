@@ -1,6 +1,6 @@
 title: A torn bulk write
 about: A transfer is one log record with one checksum, so both accounts change or neither does.
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["e9cfe49b"]
 steps:

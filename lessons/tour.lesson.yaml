@@ -1,6 +1,6 @@
 title: Six ways to break a cluster
 about: A failover, a partition, a slow follower, a corrupt record, a full disk and a power cut, in three minutes.
-format: 2
+format: 3
 steps:
   - show: stage
     say: Three nodes keep the same data with Raft. $leader is the leader, and a client writes continuously.

@@ -1,6 +1,6 @@
 title: A split vote
 about: Two candidates tie, and one vote per term keeps both from winning (§5.2).
-format: 2
+format: 3
 sandbox: paper
 nodes: 4
 earlier-checksums: ["b67d561a"]

@@ -1,6 +1,6 @@
 title: A partitioned leader
 about: Clients write on both sides of a partition, and there is no split brain.
-format: 2
+format: 3
 earlier-checksums: ["663ea412", "c5f06705"]
 steps:
   - show: stage

@@ -1,6 +1,6 @@
 title: Two of three disks are slow
 about: Slow disks on a majority raise write latency but lose no data.
-format: 2
+format: 3
 earlier-checksums: ["38c60423", "15f62ee9"]
 steps:
   - show: metrics

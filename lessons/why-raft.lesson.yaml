@@ -1,6 +1,6 @@
 title: Why Raft?
 about: Start here. In three minutes, see how three servers keep your data when one of them fails.
-format: 2
+format: 3
 sandbox: paper
 earlier-checksums: ["271ad30f"]
 steps:

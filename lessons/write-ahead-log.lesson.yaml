@@ -1,6 +1,6 @@
 title: The write-ahead log
 about: A write is on disk before its reply, so replaying the log restores it after a crash.
-format: 2
+format: 3
 isolated: true
 earlier-checksums: ["63334b80", "2380c88b"]
 steps:

@@ -5,6 +5,7 @@ import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
 import { SANDBOX_KINDS, type SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import { MOVES_MAX, SANDBOX_NODES } from './console/sandbox-limits.ts';
 import { upgradeLine } from './legacy/console-v1.ts';
+import { withTextModifiers } from './legacy/console-v2.ts';
 import type { SavedMove } from './lessons/draft-sandbox-lesson.ts';
 import { DAMAGED, repairFragment } from './link-repair.ts';
 
@@ -80,7 +81,7 @@ export function formatFragment(target: LinkTarget): string {
 }
 
 export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
-  return encode(3, JSON.stringify([nodes, kind, ...moves.map(formatMove)]));
+  return encode(4, JSON.stringify([nodes, kind, ...moves.map(formatMove)]));
 }
 
 export function checkMoveCount(count: number): void {
@@ -130,11 +131,11 @@ export function decodeSandbox(link: string): SandboxLink {
   if (sandbox.nodes < min || sandbox.nodes > max)
     throw new Error(`The link asks for ${sandbox.nodes} nodes, but a sandbox has ${min} to ${max}.`);
   checkMoveCount(sandbox.moves.length);
-  return sandbox;
+  return /^[123]\./.test(link) ? { ...sandbox, moves: withTextModifiers(sandbox.moves) } : sandbox;
 }
 
 function decodeCurrentSandbox(link: string): SandboxLink {
-  const [nodes, kind, ...lines] = decode(link, ['3'], sandboxContent);
+  const [nodes, kind, ...lines] = decode(link, ['3', '4'], sandboxContent);
   return { kind, nodes, moves: lines.map(parseMove) };
 }
 

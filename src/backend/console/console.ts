@@ -3,7 +3,7 @@
 
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
-import { ClientError } from '../../../engine/client/client-error.ts';
+import { ClientError, UNKNOWN_WRITE_ADVICE } from '../../../engine/client/client-error.ts';
 import type { SendRedis } from '../../../engine/client/redis-request.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
@@ -11,7 +11,6 @@ import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { ConsoleCommand, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
-import { withTextComparisons } from '../../shared/console/comparisons.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import { findTarget, type NodeTarget } from '../../shared/console/node-target.ts';
@@ -66,7 +65,7 @@ export class PanelConsole {
       const needless = needlessStart(command, this.#options.view());
       if (needless !== null) return needless;
       const isLinkFault = command.type === 'partition' || command.type === 'link';
-      const stored = isLinkFault ? { ...command, isStored: true as const } : withTextComparisons(command);
+      const stored = isLinkFault ? { ...command, isStored: true as const } : command;
       // Only drafts read `shownKeys`, and "quorumlab lesson --json" prints the whole reply.
       const { shownKeys: _shownKeys, ...reply } = await this.perform(stored, line);
       return reply;
@@ -220,7 +219,7 @@ function errorLines(error: ClientError, view: ClusterView): ConsoleLine[] {
   if (error.outcome === 'unknown' && error.advice === undefined) {
     lines.push({
       tone: 'note',
-      text: 'The outcome is unknown. Read the key to check whether the write was applied.',
+      text: `The outcome is unknown. ${UNKNOWN_WRITE_ADVICE}.`,
     });
   }
   return lines;

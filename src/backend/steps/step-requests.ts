@@ -4,7 +4,6 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
-import { withTextComparisons } from '../../shared/console/comparisons.ts';
 import { withoutPrefixes } from '../../shared/console/line.ts';
 import type { NodeTarget } from '../../shared/console/node-target.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
@@ -50,9 +49,7 @@ export class StepRequests {
     const { steps, view } = this.#options;
     const isRetriable = steps.moves !== null && !readsOnly(command);
     const identity = isRetriable && steps.rules().sessions ? this.#writeCount + 1 : null;
-    // A move of a sandbox must have the same result when a link replays it.
-    const sent = steps.moves === null ? command : withTextComparisons(command);
-    const attempt = { command: sent, line, identity, isRetry: false };
+    const attempt = { command, line, identity, isRetry: false };
     const logsBefore = lastIndexesOf(view());
     const reply = await this.#attempt(attempt, target, requestId);
     // A replay would not know a write that is not a move.

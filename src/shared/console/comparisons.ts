@@ -2,6 +2,7 @@
 import { refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type {
+  CasCommand,
   OperandOptions,
   TransactionCondition,
   TransactionOperation,
@@ -17,24 +18,50 @@ export function matchingJson(typed: ClientValue): { orJson?: true } {
   return value === undefined || typeof value === 'string' ? {} : { orJson: true };
 }
 
+/** Returns the options with which a typed `cas` matches the JSON that `expected` spells, and then stores JSON too. */
+export function typedCasOptions(
+  expected: ClientValue,
+  value: ClientValue,
+): Pick<CasCommand, 'orJson' | 'keepJson'> {
+  const { orJson } = matchingJson(expected);
+  return orJson ? { orJson, ...(matchingJson(value).orJson && { keepJson: true }) } : {};
+}
+
+/** Returns whether the operand of a `cas` or a condition can match a stored JSON value. */
+export function canMatchJson(operand: ClientValue, { orJson }: OperandOptions): boolean {
+  if (typeof operand === 'string') return orJson === true;
+  return operand !== null && !(operand instanceof Uint8Array);
+}
+
+/** Returns whether any operand of the command can match a stored JSON value. */
+export function comparesJson(command: ConsoleCommand): boolean {
+  if (command.type === 'at') return comparesJson(command.command);
+  const { compare = [], success = [], failure = [] } = command.type === 'txn' ? command.request : {};
+  const operations = command.type === 'operations' ? command.operations : [...success, ...failure];
+  return (
+    compare.some((each) => 'value' in each && canMatchJson(each.value, each)) ||
+    operations.some((each) => each.command === 'cas' && canMatchJson(each.expected, each))
+  );
+}
+
 /** Returns the command with the comparisons of 0.10: text matches only text, and a number can be ordered against any bytes. */
 export function withLegacyComparisons(command: ConsoleCommand): ConsoleCommand {
   return withOptions(command, { orJson: undefined }, { bytesFallback: true });
 }
 
-/** Returns the command with JSON compared by its stored text, on which the results of stored lessons and links depend. */
-export function withTextComparisons<Command extends ConsoleCommand>(command: Command): Command {
-  return withOptions(command, { byText: true }) as Command;
+/** Returns the command with JSON compared by its stored text, and with each `cas` storing the typed text. */
+export function withTextComparisons(command: ConsoleCommand): ConsoleCommand {
+  return withOptions(command, { byText: true });
 }
 
-/** Adds `options` to each comparison of a value, and `ordering` to those with `<` or `>`. */
+/** Adds `options` to each comparison of a value, and `ordering` to those with `<` or `>`. Removes `keepJson`. */
 function withOptions(
   command: ConsoleCommand,
   options: OperandOptions,
   ordering: { bytesFallback?: true } = {},
 ): ConsoleCommand {
   const operation = (each: TransactionOperation): TransactionOperation =>
-    each.command === 'cas' ? { ...each, ...options } : each;
+    each.command === 'cas' ? { ...each, ...options, keepJson: undefined } : each;
   const condition = (each: TransactionCondition): TransactionCondition =>
     'value' in each ? { ...each, ...options, ...((each.op === '<' || each.op === '>') && ordering) } : each;
   if (command.type === 'at') return { ...command, command: withOptions(command.command, options, ordering) };

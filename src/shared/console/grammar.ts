@@ -7,14 +7,14 @@ import type { ConsoleCommand } from './command.ts';
 import type { CommandHelp } from './command-help.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { DEFINITIONS, findCommand } from './commands.ts';
-import { withLegacyComparisons } from './comparisons.ts';
+import { withLegacyComparisons, withTextComparisons } from './comparisons.ts';
 import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 import { findAnyCommand, parseDialect } from './dialects.ts';
 import { hasBytes, withBytes } from './escapes.ts';
 import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
-import { MODIFIERS, splitWords, WORDS_MAX, type Word } from './line.ts';
+import { modifierOf, splitWords, WORDS_MAX, type Word } from './line.ts';
 import { unknownCommand } from './unknown-command.ts';
 
 const WATCH_ID_MAX = 2 ** 32 - 1;
@@ -34,8 +34,10 @@ export function parseConsoleLine(line: string): ParsedLine {
     if (words.length > 2 * WORDS_MAX || words.filter(({ text }) => text !== ';').length > WORDS_MAX)
       refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
     rejectInvisible(line);
-    const modifier = MODIFIERS.find((name) => name === words[0]?.text.toLowerCase() && words.length > 1);
-    const command = parseAt(line, words.slice(modifier === undefined ? 0 : 1));
+    const modifier = modifierOf(words);
+    if (modifier === undefined) return { ok: true, command: parseAt(line, words) };
+    // Each modifier stands for an earlier syntax, and all of those compared JSON by its text.
+    const command = withTextComparisons(parseAt(line, words.slice(1)));
     if (modifier === 'legacy') return { ok: true, command: withLegacyComparisons(command) };
     return { ok: true, command: modifier === 'separately' ? asSeparateRequests(command) : command };
   } catch (error) {

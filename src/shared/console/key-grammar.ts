@@ -19,7 +19,7 @@ import {
 import { checkCount, locatedAt, Refusal, refuse, splitOptions, textOf, wrongArguments } from './arguments.ts';
 import type { ConsoleCommand } from './command.ts';
 import { type CommandHelp, findHelp } from './command-help.ts';
-import { matchingJson } from './comparisons.ts';
+import { matchingJson, typedCasOptions } from './comparisons.ts';
 import { longDashRefusal } from './copy-damage.ts';
 import { parseDuration } from './durations.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
@@ -210,7 +210,8 @@ export function casOperation(
       : 'Specify the expected value and the new value.';
   }
   const [expected = null] = absent ? [] : values;
-  return { command: 'cas', key, expected, value: values.at(-1) ?? null, ...matchingJson(expected) };
+  const value = values.at(-1) ?? null;
+  return { command: 'cas', key, expected, value, ...typedCasOptions(expected, value) };
 }
 
 /** A duration may have several words, as `1h 5m` has. */

@@ -1,13 +1,11 @@
 // What an operation on keys gave, in words: alone or in a transaction, on the command line or in the console.
 
-import type {
-  CasCommand,
-  TransactionOperation,
-} from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { counted } from '../../analysis/model/counted.ts';
+import { canMatchJson } from './comparisons.ts';
 import { describeDuration } from './durations.ts';
 
 /** A note says that there was nothing to read, or that nothing was done. `operation`: what was asked for, if that is known. */
@@ -35,16 +33,13 @@ export function resultLine(
       };
     const line: ConsoleLine = { tone: 'note', text: `Not applied: ${instead}` };
     const isJsonAgainstText =
-      operation?.command === 'cas' && expectsJson(operation) && typeof value === 'string';
+      operation?.command === 'cas' &&
+      canMatchJson(operation.expected, operation) &&
+      typeof value === 'string';
     return isJsonAgainstText ? { ...line, suffix: '. The key holds text, which must match exactly' } : line;
   }
   if (length !== null) return { tone: 'value', text: String(length) };
   if (exists === true) return { tone: 'value', text: ttlMs === null ? 'no TTL' : describeDuration(ttlMs) };
   if (revision === null) return { tone: 'note', text: '(nil)' };
   return { tone: 'value', text: shown(value) };
-}
-
-function expectsJson({ expected, orJson }: CasCommand): boolean {
-  if (typeof expected === 'string') return orJson === true;
-  return expected !== null && !(expected instanceof Uint8Array);
 }

@@ -3,9 +3,15 @@ import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import { legacyKind, type SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { Lesson, Step } from '../lessons/lesson.ts';
 import { requote, upgradeLine } from './console-v1.ts';
+import { upgradeComparisons, withoutTextModifiers } from './lesson-v2.ts';
 import { splitOldWords } from './words-v1.ts';
 
+/** Converts a lesson in any format. */
 export function upgradeLesson(lesson: Lesson): Lesson {
+  return upgradeComparisons(lesson.format === 1 ? upgradeSyntax(lesson) : lesson);
+}
+
+function upgradeSyntax(lesson: Lesson): Lesson {
   const steps = lesson.steps.map((step) => {
     const written = { do: step.do, solution: step.challenge?.solution ?? [], expect: step.expect };
     const lines = {
@@ -60,7 +66,7 @@ function isAsPrinted(source: string): boolean {
 
 /** Returns the lesson with the lines of its file, on which the checksums of work depend. */
 export function asWritten(lesson: Lesson): Lesson {
-  if (lesson.format !== 1) return lesson;
+  if (lesson.format !== 1) return withoutTextModifiers(lesson);
   const steps = lesson.steps.map(({ written, ...step }) =>
     written ? withLines(replaceInTexts(step, /\$dead0/g, '$$dead'), written) : step,
   );

@@ -45,7 +45,7 @@ type Warn = (message: string, isMisread?: boolean) => void;
 export function parseLesson(text: string, warn: Warn = () => {}): Lesson {
   const { root, lines } = parseYaml(text);
   const written = new Reader(lines, text, warn).lesson(root);
-  const lesson = written.format === 1 ? upgradeLesson(written) : written;
+  const lesson = upgradeLesson(written);
   for (const warning of vacuousChecks(lesson)) warn(printable(warning));
   return lesson;
 }
@@ -289,7 +289,7 @@ class Reader {
     if (['kill', 'stop', 'powerCut'].includes(parsed.command?.type ?? '')) this.#stopped.add(target);
     if (this.#format === 1 && /^start\s/i.test(text) && !wasStopped && !text.includes('$dead'))
       this.#warn(
-        `line ${this.#at(place).line}: without "format: 2", "start" also restarts a running node. Write "restart"`,
+        `line ${this.#at(place).line}: in format 1, "start" also restarts a running node. Write "restart"`,
       );
     const reason = parsed.command && forbiddenCommand(parsed.command, text, this.#isSandbox);
     if (reason) this.#refuse(place, reason);

@@ -98,7 +98,7 @@ function shortened(line: string, { nodes }: ClusterView): string {
 
 /** The part of a line that may name nodes ends here. After it, n1 is a key or a value. */
 function nodesEndIn(line: string): number {
-  const [at] = /^\s*((separately|legacy)\s+)?at\s+\S+/i.exec(line) ?? [];
+  const [at] = new RegExp(String.raw`^\s*((${MODIFIERS.join('|')})\s+)?at\s+\S+`, 'i').exec(line) ?? [];
   if (at !== undefined) return at.length;
   const [verb = ''] = line.trim().split(/\s/);
   return MODIFIERS.includes(verb.toLowerCase()) || findAnyCommand(verb)?.group === 'keys' ? 0 : line.length;

@@ -1,49 +1,105 @@
-// Typed commands compare JSON by value. Links and lessons keep the results that they had in 0.12.0.
+// A line has the same result on a cluster, in a sandbox and in a lesson. Stored links and lessons keep their earlier results.
 import { expect, onTestFinished, test } from 'vitest';
-import { encodeSandbox } from '../../../../src/shared/link-format.ts';
+import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
+import { withTextModifier } from '../../../../src/shared/legacy/console-v2.ts';
+import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
+import { encode } from '../../../../src/shared/link-format.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
-const WRITE = 'bulk-set {"k":{"a":1e1,"b":2}}';
-const CONDITION = 'txn if k = {"b":2,"a":10} then set branch then1 else set branch else1';
+const LINES = [
+  'bulk-set {"k":{"a":1e1,"b":2},"n":1}',
+  'txn if k = {"b":2,"a":10} then set branch then1 else set branch else1',
+  'cas n 1 2',
+];
+const READ = 'get branch n';
+const BY_VALUE = 'get branch: "then1" get n: 2';
+const BY_TEXT = 'get branch: "else1" get n: "2"';
 
 async function openCluster() {
   const host = await openMemoryBackend();
   onTestFinished(() => host.close());
   await host.started;
-  const run = async (line) => (await host.call('console:execute', { line })).lines[0].text;
+  const run = async (line) =>
+    (await host.call('console:execute', { line })).lines.map(({ text }) => text).join(' ');
   return { host, run };
 }
 
-test('a typed command compares JSON by value, unless a JSON request asks for its text', async () => {
+async function readInSandbox({ host, run }): Promise<string> {
+  await run(READ);
+  await run('settle');
+  return (await host.call('cluster:view', undefined)).step.finished.at(-1).text;
+}
+
+test.each([
+  ['', BY_VALUE],
+  ['by-text ', BY_TEXT],
+])('typed lines with the prefix %j', async (prefix, result) => {
   const { run } = await openCluster();
-  await run(WRITE);
-  expect(await run(CONDITION)).toMatch(/^then/);
+  for (const line of LINES) await run(prefix + line);
+  expect(await run(READ)).toBe(result);
+});
+
+test('a JSON request can ask for a comparison by text', async () => {
+  const { run } = await openCluster();
+  await run(LINES[0]);
   const cas = '{"command":"cas","key":"k","expected":{"a":10,"b":2},"value":1';
   expect(await run(`${cas},"by_text":true}`)).toMatch(/^Not applied/);
   expect(await run(`${cas}}`)).toBe('OK');
 });
 
-test('a link compares JSON by its text', async () => {
-  const { host, run } = await openSandbox();
-  const lines = ['timeout n1', 'settle', WRITE, 'settle', CONDITION, 'settle', 'timeout n1', 'settle'];
-  const link = encodeSandbox({ kind: 'paper', nodes: 3, moves: lines.map((line) => ({ line, ok: true })) });
-  await host.call('sandbox:load', { link });
-  await run('messages');
-  expect(
-    JSON.stringify((await host.call('cluster:view', undefined)).nodes[0].status.keyspace.preview),
-  ).toContain('else1');
+test.each([
+  [3, BY_TEXT],
+  [4, BY_VALUE],
+])('a link in version %i and its copy', async (version, result) => {
+  const moves = ['timeout n1', ...LINES].flatMap((line) => [line, 'settle']);
+  const [original, copy] = [await openSandbox(), await openSandbox()];
+  await original.host.call('sandbox:load', { link: encode(version, JSON.stringify([3, 'paper', ...moves])) });
+  const fragment = await original.host.call('link:create', undefined);
+  expect(fragment).toMatch(/^sandbox=4\./);
+  await copy.host.call('sandbox:load', { link: fragment.slice('sandbox='.length) });
+  expect([await readInSandbox(original), await readInSandbox(copy)]).toEqual([result, result]);
 });
 
-test('a lesson on a running cluster compares JSON by its text', async () => {
+test.each([
+  [2, BY_TEXT],
+  [3, BY_VALUE],
+])('a lesson in format %i on a running cluster', async (format, result) => {
   const { host, run } = await openCluster();
   const text = JSON.stringify({
-    title: 'Old',
-    format: 2,
-    steps: [{ do: [WRITE, CONDITION] }, { say: 'Done.' }],
+    title: 'A',
+    format,
+    steps: [{ do: [...LINES, 'set done 1'] }, { say: 'Done.' }],
   });
   await host.call('lesson:start', { text, onOwnCluster: true });
   await host.call('lesson:next', {});
-  await expect.poll(() => run('get branch'), { timeout: 20_000 }).not.toBe('(nil)');
-  expect(await run('get branch')).toBe('"else1"');
+  await expect.poll(() => run('get done'), { timeout: 20_000 }).not.toBe('(nil)');
+  expect(await run(READ)).toBe(result);
+});
+
+test.each([
+  'at $leader cas k $term x',
+  'txn set a 1; cas k true false',
+  'txn if a exists then get a else cas k [1] x',
+  'at n2 txn if k != 1.0 then get k',
+  '{"command":"cas","key":"k","expected":{"a":1},"value":1}',
+])('the stored line %s gets the modifier once', (line) => {
+  expect(withTextModifier(withTextModifier(line))).toBe(`by-text ${line}`);
+  expect(parseConsoleLine(withTextModifier(line.replace('$leader', 'n1'))).ok).toBe(true);
+});
+
+test.each([
+  'cas lock me you',
+  'cas k 1 --absent',
+  'txn if k = on then incr n',
+  'legacy cas k 1 2',
+  '# cas k 1 2',
+])('the stored line %s stays as it is', (line) => expect(withTextModifier(line)).toBe(line));
+
+test('a lesson in format 2 gets the modifier only in memory', () => {
+  const lessonIn = (format: number) =>
+    parseLesson(JSON.stringify({ title: 'A', format, sandbox: 'paper', steps: [{ do: LINES }] }));
+  expect(lessonIn(2).steps[0].do[2]).toBe('by-text cas n 1 2');
+  expect(removeSolutions(lessonIn(2), () => {})).not.toContain('by-text');
 });

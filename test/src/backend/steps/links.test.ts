@@ -80,7 +80,7 @@ test('a link reproduces played moves, random damage, a failed move and an added 
 
 test.each([
   ['a new sandbox', 'console:execute', { line: 'sandbox' }, 'paper'],
-  ['a version 3 link', 'sandbox:load', { link: linkOf([]) }, 'paper'],
+  ['a current link', 'sandbox:load', { link: linkOf([]) }, 'paper'],
   ['a version 2 link', 'sandbox:load', { link: `2.${checksumOf('WzNd')}.WzNd` }, 'legacy-paper'],
   ['a version 1 link', 'sandbox:load', { link: VERSION_1 }, 'legacy'],
 ] as const)(
@@ -140,7 +140,7 @@ test('every truncation of a link is detected', () => {
 });
 
 test('a link beyond the limits or of another version is rejected', () => {
-  expect(() => decodeSandbox(`4${VERSION_1.slice(1)}`)).toThrow('format version 4');
+  expect(() => decodeSandbox(`5${VERSION_1.slice(1)}`)).toThrow('format version 5');
   expect(() => decodeSandbox(VERSION_1.padEnd(64_001, 'A'))).toThrow('longer than');
   expect(() => decodeSandbox(linkOf([], 99))).toThrow('99 nodes');
   expect(() => decodeSandbox(linkOf(Array(2001).fill('heal')))).toThrow('2001 moves');

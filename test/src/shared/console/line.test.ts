@@ -131,8 +131,8 @@ test.each([
   ['txn if n = 5 then get a', { value: new JsonText('5') }],
   ['txn if n > 1,000 then get a', { value: '1,000', orJson: true }],
   ['txn if n > "5" then get a', { value: '5' }],
-  ['legacy txn if open = true then get a', { value: 'true' }],
-  ['legacy txn if n > 5 then get a', { value: new JsonText('5'), bytesFallback: true }],
+  ['legacy txn if open = true then get a', { value: 'true', byText: true }],
+  ['legacy txn if n > 5 then get a', { value: new JsonText('5'), byText: true, bytesFallback: true }],
 ])('the condition of %s has its comparison', (line, operand) => {
   const { key: _key, op: _op, ...rest } = typed(line).command.request.compare[0];
   expect(rest).toEqual(operand);

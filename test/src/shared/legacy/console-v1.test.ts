@@ -77,9 +77,11 @@ test('an old line sends the requests that it sent in 0.10.12', () => {
     .trim()
     .split('\n');
   for (const [line, requests] of rows.map((row) => JSON.parse(row))) {
-    const sent = JSON.stringify(requestsOf(upgradeLine(line)), (_, value) =>
-      value instanceof JsonText ? { json: value.text } : value,
-    );
+    const sent = JSON.stringify(requestsOf(upgradeLine(line)), (field, value) => {
+      // 0.10.12 always compared by text, and had no field for it.
+      if (field === 'by_text') return undefined;
+      return value instanceof JsonText ? { json: value.text } : value;
+    });
     expect(JSON.parse(sent), line).toEqual(requests);
   }
 });
