@@ -9,6 +9,8 @@ export interface ConsoleLine {
   suffix?: string;
   /** The revision of the change, if the line is an event of a watch. */
   revision?: number;
+  /** Another event of the same revision follows. */
+  more?: true;
 }
 
 /** A key that a reply names. */

@@ -128,7 +128,8 @@ export class ConsoleWatches {
           last = fellBehind(event.revision);
           break;
         }
-        waiting.push({ tone: 'table', text: eventText(event), revision: event.revision });
+        const { revision, more } = event;
+        waiting.push({ tone: 'table', text: eventText(event), revision, ...(more && { more }) });
         this.#schedule(watchId, running);
       }
     } catch (error) {

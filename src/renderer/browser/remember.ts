@@ -3,6 +3,9 @@
 
 const PREFIX = 'quorumlab:';
 
+/** `sessionStorage` belongs to one tab, and outlasts only its reloads. */
+type Area = 'localStorage' | 'sessionStorage';
+
 let isDisabled = false;
 
 /** From now on, the user's stored values can be neither read nor replaced. */
@@ -10,10 +13,15 @@ export function disableStorage(): void {
   isDisabled = true;
 }
 
-export function recall<T>(name: string, parse: (value: unknown) => T | null, otherwise: T): T {
+export function recall<T>(
+  name: string,
+  parse: (value: unknown) => T | null,
+  otherwise: T,
+  area: Area = 'localStorage',
+): T {
   if (isDisabled) return otherwise;
   try {
-    const text = localStorage.getItem(PREFIX + name);
+    const text = globalThis[area].getItem(PREFIX + name);
     return text === null ? otherwise : (parse(JSON.parse(text)) ?? otherwise);
   } catch {
     return otherwise;
@@ -21,10 +29,10 @@ export function recall<T>(name: string, parse: (value: unknown) => T | null, oth
 }
 
 /** Returns false if the storage has failed. */
-export function remember(name: string, value: unknown): boolean {
+export function remember(name: string, value: unknown, area: Area = 'localStorage'): boolean {
   if (isDisabled) return true;
   try {
-    localStorage.setItem(PREFIX + name, JSON.stringify(value));
+    globalThis[area].setItem(PREFIX + name, JSON.stringify(value));
     return true;
   } catch {
     // Private windows and full disks: this session works, the next one starts with the defaults.

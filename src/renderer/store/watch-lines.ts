@@ -3,6 +3,7 @@ import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ActiveWatch } from '../../shared/contract.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { type ConsoleEntry, type ConsoleStore, WATCH_LINES_MAX } from './console-state.ts';
+import { recallPositions, rememberPosition } from './watch-positions.ts';
 
 /** `revision` is that of the last event that arrived. Further events of that revision may be among the missing ones. */
 function missedLine(revision: number | undefined): ConsoleLine {
@@ -28,6 +29,9 @@ export function followWatches(cluster: ClusterFeed, store: ConsoleStore): () => 
       if (isLast) ended.add(watchId);
       for (const { revision } of lines) if (revision !== undefined) lastRevisions.set(watchId, revision);
       if (lines.length > 0) add(watchId, lines);
+      const { revision, more } = lines.at(-1) ?? {};
+      if (revision !== undefined && cluster.clusterId !== null)
+        rememberPosition({ clusterId: cluster.clusterId, watchId, next: more ? revision : revision + 1 });
     }
     hand(store, early, ended);
   });
@@ -50,22 +54,30 @@ export function showEarlierWatches(
   const show = async (): Promise<void> => {
     if (cluster.clusterId === clusterId) return;
     clusterId = cluster.clusterId;
+    // Lines that arrive before the list advance the positions.
+    const positions = recallPositions(clusterId);
     // A lab has no watches, and rejects the call.
     for (const watch of await listWatches().catch(() => []))
-      store.setState(({ consoleEntries }) => ({ consoleEntries: withEarlierWatch(consoleEntries, watch) }));
+      store.setState(({ consoleEntries }) => ({
+        consoleEntries: withEarlierWatch(consoleEntries, watch, positions.get(watch.watchId)),
+      }));
   };
   void show();
   return cluster.store.subscribe(() => void show());
 }
 
-/** Introduces a watch that no command of this console started, and names the changes that it reported before. */
+/** Introduces a watch that no command of this console started, and names its changes from revision `next` on that were not shown. */
 function withEarlierWatch(
   entries: readonly ConsoleEntry[],
   { watchId, subject, sent }: ActiveWatch,
+  next = 0,
 ): readonly ConsoleEntry[] {
-  const introduction = continuation(watchId, subject, sent === null ? [] : [earlierChangesLine(sent)]);
   // The watch's next lines may have arrived before the list did.
   const first = entries.find(({ reply }) => reply?.watchId === watchId);
+  const resumedAt = first?.watched[0]?.revision ?? Infinity;
+  const missed = sent && { from: Math.max(sent.from, next), to: Math.min(sent.to, resumedAt - 1) };
+  const notes = missed !== null && missed.from <= missed.to ? [earlierChangesLine(missed)] : [];
+  const introduction = continuation(watchId, subject, notes);
   if (first === undefined) return [...entries, introduction];
   if (isCommand(first)) return entries;
   return entries.with(entries.indexOf(first), { ...first, reply: introduction.reply });

@@ -72,6 +72,7 @@ test('a word too long for the prompt is refused with its limit and the way out',
 });
 
 async function watching() {
+  sessionStorage.clear();
   const bridge = new MemoryBridge(viewAfter());
   const host = new HandTurnedHost();
   const feed = new ClusterFeed(bridge, host);
@@ -177,6 +178,21 @@ test.each([
     ]);
   },
 );
+
+test.each([
+  [{ revision: 8 }, undefined],
+  [{ revision: 5 }, 'revisions 6 to 8'],
+  [{ revision: 8, more: true }, 'revision 8'],
+])('a page that showed the event %j before a reload has missed %s', async (event, revisions) => {
+  const { bridge, host, feed } = await watching();
+  bridge.push({ ...change(0), lines: [{ tone: 'table', text: 'put', ...event }] });
+  await host.pass(WATCHED_MS);
+  const reloaded = new Stores().of(CONSOLE_STATE);
+  showEarlierWatches(feed, reloaded, async () => [{ watchId: 1, subject: 'k*', sent: { from: 4, to: 8 } }]);
+  await settled();
+  const [, note] = reloaded.getState().consoleEntries[0].reply.lines;
+  expect(note?.text.match(/at (.+?)\./)[1]).toBe(revisions);
+});
 
 test('where batches never came, the watch says that changes are missing', async () => {
   const { bridge, host, shown } = await watching();
