@@ -22,6 +22,7 @@ export function AutoplayBar({ controls }: { controls: ReactNode }) {
   return (
     <header
       className="autoplay-bar"
+      data-region="autoplay"
       data-testid="autoplay"
       data-paused={isPaused}
       data-loops={loops}

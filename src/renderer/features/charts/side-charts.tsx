@@ -40,7 +40,7 @@ export const SideCharts = memo(function SideCharts() {
   const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS, { keepsIncident: true });
   const enlarged = useEnlarged();
   return (
-    <div className="side-charts">
+    <div className="side-charts" data-region="charts">
       {(isChartId(enlarged) ? [enlarged] : CHART_IDS).map((id, row) =>
         createElement(COMPONENTS[id], { key: id, id, ...CHARTS[id], data, hasMarkerLabels: row === 0 }),
       )}

@@ -37,7 +37,7 @@ export function FaultControls() {
       : '';
   });
   return (
-    <div className="fault-controls flex items-center gap-1.5 empty:hidden">
+    <div className="fault-controls flex items-center gap-1.5 empty:hidden" data-region="faults">
       <ActionButton
         kind={needsHealing || isFirstScreen ? 'plain' : 'primary'}
         command={{ type: 'killLeader' }}

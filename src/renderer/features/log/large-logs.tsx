@@ -51,6 +51,7 @@ export function LargeLogs() {
   return (
     <div
       className="large-logs"
+      data-region="logs"
       data-testid="log"
       data-narrow={width < COLUMN_WIDTH.withCommandBeside}
       data-long={lastIndex - firstIndex >= SHORT_LOG_ENTRIES_MAX}
@@ -77,7 +78,7 @@ export function LargeLogs() {
         </ScrollRegion>
         {showsVotes ? <VoteColumn view={view} logs={logs} /> : null}
       </div>
-      <div className="large-logs-footer">
+      <div className="large-logs-footer" data-region="logs-footer">
         <Legend table={table} />
         {offersVotes ? (
           <Button

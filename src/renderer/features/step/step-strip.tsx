@@ -108,7 +108,7 @@ export function ViolationStrip({
   const latest = violations.at(-1);
   if (latest === undefined) return null;
   return (
-    <div className="step-violation" data-testid="step-violation">
+    <div className="step-violation" data-region="violation" data-testid="step-violation">
       <ShieldAlert size={16} className="shrink-0 text-bad" aria-hidden="true" />
       <div role="alert" className="min-w-0 flex-1">
         <p className="line-clamp-2 font-semibold text-bad" title={latest.message}>

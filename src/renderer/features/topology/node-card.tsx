@@ -93,6 +93,7 @@ export function NodeCard({ node, content, written, walledPeers, center, card, is
       {/* biome-ignore lint/a11y/useKeyWithClickEvents: the name is a button with the same action. */}
       <article
         className="node-card"
+        data-region="node"
         aria-label={`${name}, ${word.toLowerCase()}${term === null ? '' : `, term ${term}`}`}
         data-testid={`node-${process.nodeId}`}
         data-role={appearance}

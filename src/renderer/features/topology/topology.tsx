@@ -80,7 +80,7 @@ export function Topology({ renderHead }: { renderHead: (view: ClusterView) => Re
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
   return (
-    <section className="topology" aria-label="Topology" data-past={isPast}>
+    <section className="topology" data-region="topology" aria-label="Topology" data-past={isPast}>
       {renderHead(view)}
       <div ref={ref} className="topology-stage" data-cards={kind}>
         <PartitionWalls
