@@ -17,8 +17,8 @@ import { usePanel } from '../hooks/panel-context.tsx';
 import { isShortcut, MODIFIER_KEYS, shortcutKey, stopCompositionKey } from '../model/keyboard.ts';
 import { isInAutoplay } from '../store/autoplay.ts';
 import { CONSOLE_STATE } from '../store/console-state.ts';
-import { closeInspector } from '../store/interface-store.ts';
 import { BLANK_STATE } from './blank-screen.tsx';
+import { isLessonPresented, onEscape } from './escape.ts';
 
 /** `live`: only where there is a cluster. */
 export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?: true }[] = [
@@ -74,24 +74,6 @@ export function useShortcuts(): void {
     trackTabbing(signal);
     return () => listening.abort();
   }, [panel]);
-}
-
-function isLessonPresented({ ui, tape, cluster }: Panel): boolean {
-  return ui.getState().isPresenting && cluster.lesson !== null && tape.store.getState().recording === null;
-}
-
-function onEscape(panel: Panel, event: KeyboardEvent): void {
-  if (event.key !== 'Escape' || isOpen() || takesEscape(event.target)) return;
-  const { at, range, recording, hasLive } = panel.tape.store.getState();
-  const { why, selectedNode, detailsId, enlarged, isPresenting } = panel.ui.getState();
-  // A presented recording stays open until Present has ended.
-  const mayGoLive = hasLive && !(isPresenting && recording !== null);
-  if (detailsId !== null) closeInspector(panel.ui);
-  else if (mayGoLive && (at !== null || range.to !== null)) panel.tape.live();
-  else if (why !== null || selectedNode !== null) closeInspector(panel.ui);
-  // Many clickers send Esc, which must not end a presented lesson or change its view.
-  else if (isPresenting && !isLessonPresented(panel))
-    panel.ui.setState(enlarged === null ? { isPresenting: false } : { enlarged: null });
 }
 
 /**
@@ -155,11 +137,6 @@ function isButtonOfDialog(target: EventTarget | null): boolean {
   return (
     target instanceof HTMLButtonElement && target.closest('[role="dialog"], [role="alertdialog"]') !== null
   );
-}
-
-/** A line of the console or a filter is emptied first, and the editor of a key closed. */
-function takesEscape(target: EventTarget | null): boolean {
-  return target instanceof Element && target.closest('[data-takes-escape="true"]') !== null;
 }
 
 /** Moves the focus and lets the key go on: the browser writes it where the focus is by then. */

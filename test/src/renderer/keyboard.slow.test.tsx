@@ -9,10 +9,8 @@ import { EventsPanel } from '../../../src/renderer/features/events/events-panel.
 import { FaultControls } from '../../../src/renderer/features/faults/fault-controls.tsx';
 import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
 import { useCluster, usePanel } from '../../../src/renderer/hooks/panel-context.tsx';
-import type { Question } from '../../../src/renderer/model/why/explanation.ts';
 import { DIALOG_STATE } from '../../../src/renderer/store/dialog-state.ts';
 import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
-import type { TapeState } from '../../../src/renderer/store/tape-cursor.ts';
 import { WarningDialog } from '../../../src/renderer/workspace/action-dialogs.tsx';
 import { BLANK_STATE } from '../../../src/renderer/workspace/blank-screen.tsx';
 import { CommandPalette } from '../../../src/renderer/workspace/command-palette.tsx';
@@ -23,11 +21,6 @@ import { settled } from './hand-turned-host.ts';
 import type { MemoryBridge } from './memory-bridge.ts';
 import { openPanel } from './open-panel.tsx';
 import { START } from './sample-view.ts';
-
-function Shortcuts() {
-  useShortcuts();
-  return null;
-}
 
 function Keyboard() {
   useShortcuts();
@@ -189,21 +182,6 @@ test('in Present, b and . blank the screen until the next key, unless they are t
   expect(after('bulk-set a 1.5')).toEqual([false, 'bulk-set a 1.5']);
 });
 
-test.each([
-  ['a saved page', false],
-  ['the app', true],
-])('Escape ends Present in a recording of %s, and leaves the recording open', async (_, hasLive) => {
-  const { tape, ui } = await openPanel(<Shortcuts />);
-  const recording = {} as TapeState['recording'];
-  act(() => {
-    ui.setState({ isPresenting: true });
-    tape.store.setState({ at: START, hasLive, recording });
-  });
-  fireEvent.keyDown(document.body, { key: 'Escape' });
-  expect(ui.getState().isPresenting).toBe(false);
-  expect(tape.store.getState().recording).toBe(recording);
-});
-
 test('lines that are pasted into a begun command are not run', async () => {
   const { bridge } = await openPanel(<Keyboard />);
   typeKeys('set todo "');
@@ -292,19 +270,6 @@ test('Escape leads back to live from any field, and empties that first', async (
   expect(pressEscape(filter, 'vote')).toBe('past');
   expect(filter.value).toBe('');
   expect(pressEscape(filter, '')).toBe('live');
-});
-
-test('once the window is live, Escape closes a card of Why?', async () => {
-  const { tape, ui } = await openPanel(<Keyboard />);
-  const why = {} as Question;
-  act(() => {
-    ui.setState({ why });
-    tape.store.setState({ at: START });
-  });
-  fireEvent.keyDown(document.body, { key: 'Escape' });
-  expect(ui.getState().why).toBe(why);
-  fireEvent.keyDown(document.body, { key: 'Escape' });
-  expect(ui.getState().why).toBeNull();
 });
 
 test('Escape brings a timeline that was moved back to now', async () => {

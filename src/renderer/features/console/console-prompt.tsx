@@ -3,6 +3,7 @@ import { useId } from 'react';
 import { hintConsoleLine } from '../../../shared/console/completion.ts';
 import { CONSOLE_INPUT_ID } from '../../browser/focus-console.ts';
 import { useActions, useInterface, useMode, usePanel, useStateOf } from '../../hooks/panel-context.tsx';
+import { useEscape } from '../../hooks/use-escape.ts';
 import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
 import { CONSOLE_STATE } from '../../store/console-state.ts';
@@ -28,6 +29,7 @@ export function ConsolePrompt() {
     consoleText === '' && !isTabOpen ? consoleEntries.findLast(({ isQuiet }) => !isQuiet) : undefined,
   );
   const echo = latest?.line.slice(0, ECHO_CHARS_MAX);
+  const escapeProps = useEscape(prompt.text !== '' || prompt.waiting > 0 ? prompt.cancel : null);
   const listId = useId();
   const hintId = useId();
   const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
@@ -60,7 +62,7 @@ export function ConsolePrompt() {
           id={CONSOLE_INPUT_ID}
           className="selectable h-9 min-w-0 flex-1 bg-transparent text-ellipsis outline-none placeholder:text-faint"
           data-testid="console-input"
-          data-takes-escape={prompt.text !== '' || prompt.waiting > 0}
+          {...escapeProps}
           aria-label="Console"
           aria-describedby={hintId}
           role="combobox"
@@ -127,7 +129,6 @@ function onKey(event: React.KeyboardEvent<HTMLInputElement>, prompt: Prompt): vo
   if (event.key === 'Enter') prompt.submit();
   else if (event.key === 'ArrowUp') prompt.recall('older');
   else if (event.key === 'ArrowDown') prompt.recall('newer');
-  else if (event.key === 'Escape') prompt.cancel();
   else if (event.key === 'Tab') {
     if (!prompt.complete(event.shiftKey ? -1 : 1)) return;
   } else return;

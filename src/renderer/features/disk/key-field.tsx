@@ -2,12 +2,13 @@
 import { type FormEvent, useState } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { showKeyOnDisk } from '../../actions/find-key.ts';
-import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
 import { usePanel } from '../../hooks/panel-context.tsx';
+import { useEmptiedByEscape } from '../../hooks/use-escape.ts';
 
 export function KeyField({ selectedId }: { selectedId: NodeId | undefined }) {
   const panel = usePanel();
   const [key, setKey] = useState('');
+  const escapeProps = useEmptiedByEscape(key, setKey);
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (key !== '') void showKeyOnDisk(panel, key, selectedId);
@@ -22,7 +23,7 @@ export function KeyField({ selectedId }: { selectedId: NodeId | undefined }) {
         spellCheck={false}
         value={key}
         onChange={(event) => setKey(event.target.value)}
-        {...emptiedByEscape(key, setKey)}
+        {...escapeProps}
       />
     </form>
   );

@@ -5,6 +5,7 @@ import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { useActions } from '../../hooks/panel-context.tsx';
+import { useEscape } from '../../hooks/use-escape.ts';
 import { keyWords, usualForm, type ValueForm } from '../../model/text/keys.ts';
 import { FormChoice } from './form-choice.tsx';
 import { KeyConflict } from './key-conflict.tsx';
@@ -27,8 +28,17 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const [saveError, setSaveError] = useState<string | null>(null);
   const [formError, setFormError] = useState<string | null>(null);
   const [isDiscarding, setDiscarding] = useState(false);
+  const close = (written: ByteString | null) => {
+    end();
+    onClose(written);
+  };
+  const escapeProps = useEscape(() => {
+    if (draft?.isSaving) return;
+    if (draft?.isEdited) setDiscarding(true);
+    else close(null);
+  });
   if (draft === null) return null;
-  const { newName, text, base, unconfirmed, isEdited, isSaving } = draft;
+  const { newName, text, base, unconfirmed, isSaving } = draft;
   const key = name ?? byteStringFromText(newName);
   const stored = valueOfDraft(draft);
   const ttl = ttlOfDraft(draft);
@@ -39,10 +49,6 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   // A conflict supersedes the error of a save and the hint.
   const error = formError ?? (hasChanged ? null : saveError);
   const hint = hasChanged || typeof stored === 'string' ? null : hintOf(draft, stored, isOutdated);
-  const close = (written: ByteString | null) => {
-    end();
-    onClose(written);
-  };
   const edit = (part: Partial<KeyDraft>) => {
     change({ ...part, isEdited: true });
     setSaveError(null);
@@ -75,18 +81,10 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     <form
       className="flex min-w-0 flex-col"
       aria-label={name === null ? 'New key' : `Edit ${keyWords(name)}`}
-      data-takes-escape={true}
+      {...escapeProps}
       onSubmit={(event) => {
         event.preventDefault();
         void save(isTtlOnly ? null : base);
-      }}
-      onKeyDown={(event) => {
-        // The events of the dialog bubble here too.
-        if (event.key !== 'Escape' || !event.currentTarget.contains(event.target as Node)) return;
-        event.stopPropagation();
-        if (isSaving) return;
-        if (isEdited) setDiscarding(true);
-        else close(null);
       }}
     >
       <EditorHead

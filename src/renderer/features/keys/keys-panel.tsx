@@ -9,7 +9,6 @@ import { pickFile } from '../../actions/files.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, IconButton } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
-import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { TemporaryClusterNote } from '../../components/temporary-cluster-note.tsx';
@@ -23,6 +22,7 @@ import {
   useStoreOf,
   useView,
 } from '../../hooks/panel-context.tsx';
+import { useEmptiedByEscape } from '../../hooks/use-escape.ts';
 import { useSize } from '../../hooks/use-size.ts';
 import { count } from '../../model/text/format.ts';
 import { lookForKeysAgain } from '../../store/interface-store.ts';
@@ -153,6 +153,7 @@ function Head(props: HeadProps) {
     const told = nodes.flatMap(({ status }) => status?.keyspace ?? []);
     return told.sort((one, other) => other.revision - one.revision)[0]?.keys ?? 0;
   });
+  const escapeProps = useEmptiedByEscape(props.filter, (keyFilter) => store.setState({ keyFilter }));
   const isBusy = useStateOf(KEYS_STATE, ({ keyWork }) => keyWork !== null && keyWork.stop !== null);
   const entries: readonly MenuEntry[] = [
     {
@@ -185,7 +186,7 @@ function Head(props: HeadProps) {
         spellCheck={false}
         value={props.filter}
         onChange={(event) => store.setState({ keyFilter: event.target.value })}
-        {...emptiedByEscape(props.filter, (keyFilter) => store.setState({ keyFilter }))}
+        {...escapeProps}
       />
       <span className="shrink-0 px-1.5 text-small text-faint" data-testid="keys-total">
         {isCounted ? `${count(total)} ${total === 1 ? 'key' : 'keys'}` : ''}

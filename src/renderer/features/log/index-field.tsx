@@ -1,9 +1,10 @@
 // A field for the index of an entry, written with or without commas.
 import { type FormEvent, useState } from 'react';
-import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
+import { useEmptiedByEscape } from '../../hooks/use-escape.ts';
 
 export function IndexField({ label, onIndex }: { label: string; onIndex: (index: number) => void }) {
   const [text, setText] = useState('');
+  const escapeProps = useEmptiedByEscape(text, setText);
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (text.trim() === '') return;
@@ -22,7 +23,7 @@ export function IndexField({ label, onIndex }: { label: string; onIndex: (index:
         maxLength={100}
         value={text}
         onChange={(event) => setText(event.target.value)}
-        {...emptiedByEscape(text, setText)}
+        {...escapeProps}
       />
     </form>
   );

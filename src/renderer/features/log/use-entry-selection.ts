@@ -46,7 +46,6 @@ export function useEntrySelection(logs: Logs): EntrySelection {
       Home: () => choose({ nodeId, index: firstIndex }),
       End: close,
       Enter: chosen && (() => open(chosen)),
-      Escape: chosen && close,
     };
     const action = actions[event.key];
     if (!action) return;

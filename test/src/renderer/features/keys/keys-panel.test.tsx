@@ -8,6 +8,7 @@ import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx'
 import { DIALOG_STATE } from '../../../../../src/renderer/store/dialog-state.ts';
 import { KEYS_STATE } from '../../../../../src/renderer/store/keys-state.ts';
 import { Stores } from '../../../../../src/renderer/store/stores.ts';
+import { useShortcuts } from '../../../../../src/renderer/workspace/shortcuts.ts';
 import type { KeyRecord } from '../../../../../src/shared/key-view.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
@@ -16,6 +17,7 @@ import { START, statusOf, viewAfter } from '../../sample-view.ts';
 const ATTACHED = { id: 'theirs', engine: 'etcd', target: 'https://10.0.0.5:2379', canDetach: true } as const;
 
 function Keys() {
+  useShortcuts();
   const isReady = useCluster(({ view }) => view !== null);
   return <Tooltip.Provider>{isReady ? <KeysPanel /> : null}</Tooltip.Provider>;
 }

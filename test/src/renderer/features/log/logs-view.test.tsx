@@ -6,11 +6,13 @@ import { expect, test } from 'vitest';
 import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
 import { LogsView } from '../../../../../src/renderer/features/log/logs-view.tsx';
 import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
+import { useShortcuts } from '../../../../../src/renderer/workspace/shortcuts.ts';
 import { openPanel } from '../../open-panel.tsx';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 import { openEntry } from './open-entry.ts';
 
 function Log() {
+  useShortcuts();
   return useCluster(({ view }) => view !== null) ? (
     <Tooltip.Provider>
       <LogsView />
