@@ -19,6 +19,10 @@ const PURE = [...REPLICA, ...ANALYSIS, 'src/sandbox/memory'];
 const PORTABLE = ['src/sandbox/memory/memory-host.ts', 'src/backend/memory-backend.ts', 'src/worker/main.ts'];
 /** The test tools that follow the rules of the source. */
 const HARNESS = ['test/harness/simulator', 'test/harness/chaos'];
+/** The only files of the core that import add-ons. */
+const ADDON_LISTS = ['src/cli/addons.ts', 'src/cluster/addons.ts', 'src/renderer/addons.ts'];
+const ADDON_WINDOW = '^src/addons/[^/]+/window/';
+const ADDON_ENGINE = '^src/addons/[^/]+/[^/]+-engine\\.ts$';
 const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'src/cluster'];
 /** Applications use a node through its protocols and never build a replica. These parts read a data directory. */
 const APPLICATION = ['engine/protocol', ...ANALYSIS, 'engine/client', 'src/cluster', 'engine/node/disk'];
@@ -52,18 +56,6 @@ const AREAS = {
     packages: ['get-port', 'lru-cache', 'zod'],
     node: true,
   },
-  'src/addons/lab': {
-    uses: [
-      'engine/protocol',
-      ...ANALYSIS,
-      'src/cluster/local',
-      'engine/platform/random.ts',
-      'engine/node/disk/remove-path.ts',
-    ],
-    node: true,
-  },
-  'src/addons/lab/inference': { uses: ['engine/protocol', ...ANALYSIS], types: ['engine/raft'] },
-  'src/harness': { uses: [...CLUSTER, 'src/addons/lab'], packages: ['get-port'], node: true },
   'src/shared': {
     uses: ['engine/protocol', ...ANALYSIS, 'src/sandbox/rule-language', 'src/sandbox/search/types.ts'],
     types: ['engine/raft'],
@@ -106,7 +98,6 @@ const AREAS = {
       'src/sandbox/log-emulation.ts',
       'src/sandbox/rule-language',
       'src/sandbox/search',
-      'src/addons/lab',
       'engine/platform/random.ts',
     ],
     types: ['engine/raft'],
@@ -131,9 +122,7 @@ const AREAS = {
       'engine/server/json-lines/auth.ts',
       'engine/server/requests/client-protocol.ts',
       'src/drawings',
-      'src/addons/benchmarks',
       'src/testing',
-      'src/addons/lab',
       'src/sandbox/rule-language',
     ],
     types: ['engine/raft'],
@@ -145,6 +134,31 @@ const AREAS = {
     packages: ['electron', 'zod'],
     node: true,
   },
+  'src/addons/benchmarks': {
+    uses: [...CLUSTER, 'src/backend/durability', 'src/cli/common', 'src/shared'],
+    packages: ['commander', 'get-port', 'picocolors'],
+    node: true,
+  },
+  'src/addons/etcd': {
+    uses: [...CLUSTER, 'src/renderer'],
+    packages: ['get-port', 'lru-cache', 'react', 'zod'],
+    node: true,
+  },
+  'src/addons/lab': {
+    uses: [
+      ...APPLICATION,
+      'engine/platform/random.ts',
+      'src/backend',
+      'src/cli/common',
+      'src/cli/recordings',
+      'src/renderer',
+      'src/shared',
+    ],
+    types: ['engine/raft'],
+    packages: ['commander', 'picocolors', 'react'],
+    node: true,
+  },
+  'src/addons/lab/inference': { uses: ['engine/protocol', ...ANALYSIS], types: ['engine/raft'] },
   'test/harness/simulator': { uses: PURE },
   'test/harness/chaos': { uses: [...CLUSTER, 'test/harness/simulator'], node: true },
 };
@@ -166,7 +180,7 @@ const ORDERS = {
     ['main.ts'],
     ['entry.ts'],
   ],
-  'src/cluster': [['find-etcd.ts'], ['engines.ts'], ['local', 'sentinel', 'failover'], ['etcd'], ['attach']],
+  'src/cluster': [['engines.ts'], ['local', 'sentinel', 'failover'], ['attach']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts', 'state-marker.ts'],
     ['faults', 'disk', 'durability'],
@@ -174,26 +188,28 @@ const ORDERS = {
     ['clients', 'console'],
     ['recorder'],
     ['steps'],
-    ['lessons', 'lab'],
+    ['lessons'],
     ['local'],
     ['cluster-backend.ts'],
     ['memory-backend.ts'],
     ['what-if'],
-    ['local-backend.ts', 'attached-backend.ts', 'lab-backend.ts'],
+    ['local-backend.ts', 'attached-backend.ts'],
     ['switchable-backend.ts'],
     ['browser-backend.ts'],
   ],
+  'src/addons/lab': [['inference'], ['go', 'maelstrom'], ['backend'], ['cli', 'window']],
+  'src/addons/etcd': [['find-etcd.ts'], ['node'], ['attach'], ['etcd-engine.ts', 'window']],
   'src/cli': [
     ['common'],
     ['keys', 'cluster', 'storage', 'recordings'],
     ['panel', 'command-groups.ts'],
-    ['lab', 'client-loaders.ts'],
-    ['program.ts'],
+    ['client-loaders.ts'],
+    ['addons.ts', 'program.ts'],
     ['command-loaders.ts', 'client-main.ts'],
     ['main.ts'],
   ],
   'src/renderer': [
-    ['model', 'browser', 'transport'],
+    ['model', 'browser', 'transport', 'addons.ts'],
     ['store'],
     ['actions'],
     ['hooks'],
@@ -207,14 +223,20 @@ const ORDERS = {
 
 const at = (path) => `^${path.replaceAll('.', '\\.')}(/|$)`;
 const npm = (name) => `(^|/)node_modules/(@types/)?${name}(/|$)`;
-const forbid = (name, from, to) => ({ name, severity: 'error', from: { path: from }, to });
+const forbid = (name, from, to, except) => ({
+  name,
+  severity: 'error',
+  from: { path: from, ...(except && { pathNot: except }) },
+  to,
+});
 
 function areaRules([area, { uses = [], types = [], packages = [], node = false }]) {
   const from = at(area);
   const rules = [
     forbid(`${area}: imports`, from, {
       path: '^(engine|src|test|scripts)/',
-      pathNot: [area, ...uses, ...types].map(at),
+      // ADDON_RULES restrict the core's imports of add-ons.
+      pathNot: [area, ...uses, ...types, ...(area.startsWith('src/addons/') ? [] : ['src/addons'])].map(at),
     }),
     forbid(`${area}: npm packages`, from, {
       dependencyTypes: ['npm', 'npm-dev', 'npm-optional', 'npm-peer'],
@@ -249,10 +271,36 @@ function orderRules([area, groups]) {
   );
 }
 
+const ADDON_RULES = [
+  forbid(
+    'the core imports add-ons only in its lists',
+    ['^(engine|src|scripts)/', ...HARNESS.map(at)],
+    { path: at('src/addons') },
+    ['src/addons', ...ADDON_LISTS].map(at),
+  ),
+  // The list of engines imports only each engine's description.
+  forbid('add-ons load at their first use', [...ADDON_LISTS.map(at), ADDON_ENGINE], {
+    path: at('src/addons'),
+    pathNot: ADDON_ENGINE,
+    dependencyTypesNot: ['dynamic-import'],
+  }),
+  forbid(
+    "only an add-on's window imports the window",
+    at('src/addons'),
+    { path: at('src/renderer') },
+    ADDON_WINDOW,
+  ),
+  forbid("an add-on's window imports only what the window can", ADDON_WINDOW, {
+    path: '^(engine|src)/',
+    pathNot: [ADDON_WINDOW, ...['src/renderer', ...AREAS['src/renderer'].uses].map(at)],
+  }),
+];
+
 module.exports = {
   forbidden: [
     ...Object.entries(AREAS).flatMap(areaRules),
     ...Object.entries(ORDERS).flatMap(orderRules),
+    ...ADDON_RULES,
     forbid('portable code reaches no Node.js module', PORTABLE.map(at), {
       path: `^(node:)?(${builtinModules.join('|')})$`,
       reachable: true,

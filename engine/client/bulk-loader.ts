@@ -69,25 +69,25 @@ export async function loadItems(
   chunks: AsyncIterable<readonly string[]>,
   options: LoadOptions,
 ): Promise<LoadProgress> {
-  const { isEtcd, limits } = await describeTarget(client);
+  const { isAdapter, limits } = await describeTarget(client);
   const refusal = limits && options.sizes.refusal(limits);
   if (refusal !== null) throw refusedLocally('TOO_LARGE', `${refusal}. Nothing was written`);
-  return new BulkLoader(client, options, isEtcd).run(chunks);
+  return new BulkLoader(client, options, isAdapter).run(chunks);
 }
 
 class BulkLoader {
   readonly #client: Pick<Client, 'bulkLoad'>;
   readonly #options: LoadOptions;
-  /** etcd does not report its limits, so the items that it rejects are left out. */
-  readonly #isEtcd: boolean;
+  /** An adapter does not report its store's limits, so the items that it rejects are left out. */
+  readonly #isAdapter: boolean;
   /** In the order of the file. A batch that was split has an update for each part that was acknowledged. */
   readonly #inFlight: Promise<{ updates: Update[]; failure?: { error: unknown } }>[] = [];
   #progress: LoadProgress;
   #batchItemsMax = BATCH_ITEMS_MAX;
 
-  constructor(client: Pick<Client, 'bulkLoad'>, options: LoadOptions, isEtcd: boolean) {
+  constructor(client: Pick<Client, 'bulkLoad'>, options: LoadOptions, isAdapter: boolean) {
     this.#client = client;
-    this.#isEtcd = isEtcd;
+    this.#isAdapter = isAdapter;
     this.#options = options;
     const reached = options.from ?? { done: 0, began: U48_MAX };
     this.#progress = { keys: 0, replaced: 0, replacedFirst: [], expired: 0, reached };
@@ -197,10 +197,11 @@ class BulkLoader {
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       const isTooLarge = error.code === 'TOO_LARGE';
-      if (!isTooLarge && !(this.#isEtcd && error.code === 'INVALID_ARGUMENT')) throw error;
+      if (!isTooLarge && !(this.#isAdapter && error.code === 'INVALID_ARGUMENT')) throw error;
       if (items.length === 1) {
         const [key] = parsed(items[0] ?? '');
-        if (!this.#isEtcd) throw new ClientError(`cannot write ${describeKey(key)}: ${error.message}`, error);
+        if (!this.#isAdapter)
+          throw new ClientError(`cannot write ${describeKey(key)}: ${error.message}`, error);
         const first = { keys: 0, first: key, why: error.message };
         updates.push(({ leftOut = first, ...before }) => ({
           ...before,

@@ -4,7 +4,8 @@ import type { StatusReply } from '../protocol/json-lines/reply.ts';
 import type { Client } from './client-api.ts';
 
 export interface LoadTarget {
-  isEtcd: boolean;
+  /** The node is an adapter for another store, whose limits show only when it rejects an item. */
+  isAdapter: boolean;
   /** Null if the node does not report them, as etcd does not. */
   limits: ItemLimits | null;
 }
@@ -15,11 +16,11 @@ const LEADER_DEADLINE_MS = 1000;
 export async function describeTarget(client: Pick<Client, 'status'>): Promise<LoadTarget> {
   const first = await client.status();
   const { engine, role, leader }: Partial<StatusReply> = first.status;
-  if (engine === 'etcd') return { isEtcd: true, limits: null };
+  if (engine !== undefined) return { isAdapter: true, limits: null };
   const { status } =
     role === 'leader' || typeof leader !== 'string'
       ? first
       : await client.status({ address: leader, deadlineMs: LEADER_DEADLINE_MS }).catch(() => first);
   const { limits }: Partial<StatusReply> = status;
-  return { isEtcd: false, limits: limits ?? null };
+  return { isAdapter: false, limits: limits ?? null };
 }

@@ -1,5 +1,6 @@
 // Maps the commands to their modules, so that a command loads only its own code.
 import type { Command } from 'commander';
+import { ADDON_LOADERS } from './addons.ts';
 import { CLIENT_LOADERS, type CommandLoader, selectLoaders } from './client-loaders.ts';
 import { assembleProgram } from './program.ts';
 
@@ -9,7 +10,6 @@ const LOADERS: readonly CommandLoader[] = [
   ...CLIENT_LOADERS,
   [['recording', 'check'], async () => (await import('./recordings/tape-command.ts')).addTape],
   [['testbed'], async () => (await import('./cluster/testbed-command.ts')).addTestbed],
-  [['bench'], async () => (await import('../addons/benchmarks/cli/bench-command.ts')).addBench],
   [['recover'], async () => (await import('./cluster/recover-command.ts')).addRecover],
   [['wal'], async () => (await import('./storage/wal-command.ts')).addWal],
   [['snapshot'], async () => (await import('./storage/snapshot-command.ts')).addSnapshot],
@@ -19,7 +19,7 @@ const LOADERS: readonly CommandLoader[] = [
   [['what-if'], async () => (await import('./panel/what-if-command.ts')).addWhatIf],
   [['playground'], async () => (await import('./panel/playground-command.ts')).addPlayground],
   [['recording', 'check'], async () => (await import('./recordings/tape-page-command.ts')).addTapePages],
-  [['lab'], async () => (await import('../addons/lab/cli/lab-command.ts')).addLab],
+  ...ADDON_LOADERS,
   // The completion script describes all commands.
   [[], async () => (await import('./completion-command.ts')).addCompletion],
 ];

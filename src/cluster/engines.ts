@@ -1,44 +1,41 @@
-// Describes how each kind of cluster starts.
-import {
-  type ClusterEngine,
-  type EngineProfile,
-  PROFILES,
-} from '../../engine/protocol/control/engine-profile.ts';
-import { findEtcd } from '../addons/etcd/find-etcd.ts';
+// The kinds of cluster that Quorumlab can start or attach to.
+import { type ClusterEngine, PROFILES } from '../../engine/protocol/control/engine-profile.ts';
+import { UsageError } from '../shared/usage-error.ts';
+import { ADDON_ENGINES } from './addons.ts';
+import type { Engine } from './engine.ts';
 
-interface Engine {
-  profile: EngineProfile;
-  /** The adapter that runs one node: a file next to the Quorumlab node program. Absent if no adapter is needed. */
-  adapter?: string;
-  /** Rejects if a required program is missing. */
-  checkInstalled(): Promise<unknown>;
-  /** The nodes store the peer addresses of their first start, so they cannot move to other ports. */
-  hasFixedPorts: boolean;
-  /** The application's client port for n1, if it differs from the default. It lets two kinds run side by side. */
-  firstPort?: number;
-  /** The subdirectory of the application's data directory that holds this kind's files. */
-  appDir: string;
-  /** The default data directory of `quorumlab cluster`. */
-  cliDir: string;
-}
-
-export const ENGINES: Readonly<Record<ClusterEngine, Engine>> = {
-  quorumlab: {
-    profile: PROFILES.quorumlab,
-    checkInstalled: () => Promise.resolve(),
-    hasFixedPorts: false,
-    appDir: '',
-    cliDir: 'quorumlab-data',
-  },
-  etcd: {
-    profile: PROFILES.etcd,
-    adapter: 'engine-etcd.js',
-    checkInstalled: findEtcd,
-    hasFixedPorts: true,
-    firstPort: 7011,
-    appDir: 'etcd',
-    cliDir: 'quorumlab-etcd-data',
+export const QUORUMLAB: Engine = {
+  name: 'quorumlab',
+  profile: PROFILES.quorumlab,
+  checkInstalled: () => Promise.resolve(),
+  hasFixedPorts: false,
+  acceptsSecrets: true,
+  pausesOnRequest: true,
+  appDir: '',
+  cliDir: 'quorumlab-data',
+  variables: {
+    ca: 'QUORUMLAB_CA',
+    cert: 'QUORUMLAB_CERT',
+    key: 'QUORUMLAB_KEY',
+    password: 'QUORUMLAB_PASSWORD',
   },
 };
 
-export const CLUSTER_ENGINES = Object.keys(ENGINES) as readonly ClusterEngine[];
+export const ENGINES: readonly Engine[] = [QUORUMLAB, ...ADDON_ENGINES];
+
+export const CLUSTER_ENGINES: readonly ClusterEngine[] = ENGINES.map(({ name }) => name);
+
+/** The engine whose members have URLs. */
+export const URL_ENGINE: Engine | undefined = ENGINES.find(({ urls }) => urls !== undefined);
+
+export function engineNamed(name: ClusterEngine = 'quorumlab'): Engine {
+  const engine = ENGINES.find((each) => each.name === name);
+  if (engine === undefined) throw new UsageError(`this build of Quorumlab has no ${name} add-on`);
+  return engine;
+}
+
+/** Returns the engine that the form of the addresses selects. */
+export function engineAt(addresses: readonly string[]): Engine {
+  const hasUrl = addresses.some((address) => /^https?:\/\//.test(address));
+  return hasUrl && URL_ENGINE !== undefined ? URL_ENGINE : QUORUMLAB;
+}

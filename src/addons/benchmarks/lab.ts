@@ -4,7 +4,7 @@ import { cp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { median } from '../../analysis/model/median.ts';
-import { startProcessGroup } from '../lab/process-group.ts';
+import { startProcessGroup } from '../../cluster/local/process-group.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 
 const FIXTURE = 'test/integration/cluster/lab-go-fixture';

@@ -3,7 +3,7 @@
 import type { ClusterEngine, EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { Secrets } from '../../../engine/protocol/control/secrets.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { CLUSTER_ENGINES, ENGINES } from '../../cluster/engines.ts';
+import { CLUSTER_ENGINES, engineNamed } from '../../cluster/engines.ts';
 import { FolderInUse, openClusterFolder, panelFolder } from '../../cluster/local/cluster-folder.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { withSecrets } from '../../cluster/local/cluster-secrets.ts';
@@ -50,7 +50,7 @@ export async function openCluster({
     throw error;
   });
   const isOther = folder.ephemeral && dataDir !== null;
-  const { profile, firstPort, hasFixedPorts, checkInstalled } = ENGINES[folder.engine];
+  const { profile, firstPort, hasFixedPorts, checkInstalled } = engineNamed(folder.engine);
   // The cluster of the other program may come back to the usual ports.
   const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? firstPort };
   const why = isOther ? [`Started a temporary cluster because another process is using ${dataDir}`] : [];

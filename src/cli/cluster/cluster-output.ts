@@ -3,7 +3,7 @@
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { ENGINES } from '../../cluster/engines.ts';
+import { engineNamed } from '../../cluster/engines.ts';
 import type { ClusterFolder } from '../../cluster/local/cluster-folder.ts';
 import type { LocalTlsSettings } from '../../cluster/local/cluster-tls.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
@@ -93,6 +93,6 @@ export function introduce(
   printLine(
     `Try: ${pc.bold(`quorumlab set greeting hello -e ${endpoints}${clientFlagsOf(tls)}`)}   Stop: Ctrl-C`,
   );
-  if (ENGINES[folder.engine].profile.tool === 'etcdctl')
+  if (engineNamed(folder.engine).profile.tool === 'etcdctl')
     printLine(`Or:  ${pc.bold(`etcdctl --endpoints ${endpoints} get greeting`)}`);
 }

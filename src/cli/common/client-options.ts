@@ -8,9 +8,12 @@ import type { WriteOptions } from '../../../engine/client/options.ts';
 import { areTlsAddresses, withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 import { isUuid } from '../../../engine/protocol/json-lines/client-id.ts';
 import { parseSessionName } from '../../../engine/protocol/operations/session-name.ts';
+import type { AttachRequest } from '../../analysis/model/attach-request.ts';
 import { failuresOf } from '../../cluster/attach/attach-error.ts';
+import type { Engine } from '../../cluster/engine.ts';
+import { engineAt } from '../../cluster/engines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
-import { explainClientError, warnOfIgnoredSkipVerify, withSettingHints } from './etcd-errors.ts';
+import { explainClientError, warnOfIgnoredSetting, withSettingHints } from './connection-advice.ts';
 import { UnavailableError } from './exit-code.ts';
 import { OverridableOption } from './repeated-options.ts';
 import { printsReplies } from './terminal.ts';
@@ -43,7 +46,7 @@ export interface ReadFlags extends CommonFlags {
 
 export function parseEndpoints(text: string): string[] {
   const endpoints = listedAddresses(text);
-  if (endpoints.some(isUrl)) return endpoints;
+  if (engineAt(endpoints).urls) return endpoints;
   if (endpoints.length === 0)
     throw new InvalidArgumentError('Expected a comma-separated list of host:port addresses.');
   if (endpoints.some((endpoint) => withoutTlsScheme(endpoint).includes('://')))
@@ -55,11 +58,6 @@ export function parseEndpoints(text: string): string[] {
     throw new InvalidArgumentError((error as Error).message);
   }
   return endpoints;
-}
-
-/** Members of etcd are named by URLs. */
-export function isUrl(endpoint: string): boolean {
-  return /^https?:\/\//.test(endpoint);
 }
 
 /** Returns a parser for integers from `min` to `max`. It throws commander's InvalidArgumentError. */
@@ -120,7 +118,8 @@ export function withWriteOptions(command: Command): Command {
 /** Runs `use` with a client, and closes the client afterwards. */
 export async function withClient<T>(flags: CommonFlags, use: (client: Client) => Promise<T>): Promise<T> {
   printsReplies();
-  if (flags.endpoints.some(isUrl)) return withEtcd(flags, use);
+  const engine = engineAt(flags.endpoints);
+  if (engine.urls) return withAttachedClient(engine, flags, use);
   const tls = await tlsOptionsFor(flags);
   const client = createClient({
     addresses: flags.endpoints,
@@ -135,7 +134,7 @@ export async function withClient<T>(flags: CommonFlags, use: (client: Client) =>
     client.close();
     if (!(error instanceof ClientError)) throw error;
     const explained = await explainClientError(error, flags.endpoints, tls);
-    const message = withSettingHints(explained.message, Object.values(explained.causes), 'quorumlab', flags);
+    const message = withSettingHints(explained.message, Object.values(explained.causes), engine, flags);
     throw message === explained.message ? explained : new ClientError(message.replace(/\.$/, ''), explained);
   } finally {
     client.close();
@@ -153,18 +152,22 @@ export const isPlainUrl = (address: string): boolean => address.startsWith('http
 
 const passEndpoints = (secure: string): string => `Pass --endpoints ${secure}`;
 
-/** The code for it is loaded only when it is used. */
-async function withEtcd<T>(flags: CommonFlags, use: (client: Client) => Promise<T>): Promise<T> {
+/** Reaches an engine that has another protocol through the attached cluster's adapter. */
+async function withAttachedClient<T>(
+  engine: Engine,
+  flags: CommonFlags,
+  use: (client: Client) => Promise<T>,
+): Promise<T> {
   const { endpoints, deadline: deadlineMs } = flags;
-  const access = etcdAccess(flags);
+  const access = urlCredentials(engine, flags);
   if (endpoints.every(isPlainUrl))
     rejectUnusedTls(flags, endpoints, access.password !== undefined, passEndpoints);
-  warnOfIgnoredSkipVerify(endpoints);
+  warnOfIgnoredSetting(endpoints);
   const { attachTo } = await import('../../backend/cluster/attach-to.ts');
   const attached = await attachTo({ target: endpoints.join(','), ...access }).catch((error: Error) => {
     if (error instanceof UsageError) throw error;
     throw new UnavailableError(
-      withSettingHints(error.message, failuresOf(error), 'etcd', flags).replace(/\.$/, ''),
+      withSettingHints(error.message, failuresOf(error), engine, flags).replace(/\.$/, ''),
     );
   });
   // Its members are asked on, so that requests find the next leader.
@@ -180,15 +183,19 @@ async function withEtcd<T>(flags: CommonFlags, use: (client: Client) => Promise<
 }
 
 /**
- * Returns the credentials for etcd, from the flags or else from the variables that etcdctl reads. `user` is a name, with or
+ * Returns the credentials for an engine with URLs, from the flags or else from its variables. `user` is a name, with or
  * without `:password`.
  */
-export function etcdAccess(flags: TlsFlags & { user?: string }) {
-  const [user, ...rest] = (flags.user ?? process.env.ETCDCTL_USER ?? '').split(':');
+export function urlCredentials(
+  engine: Engine,
+  flags: TlsFlags & { user?: string },
+): Omit<AttachRequest, 'target'> {
+  const { variables } = engine;
+  const [user, ...rest] = (flags.user ?? (variables.user && process.env[variables.user]) ?? '').split(':');
   return {
-    ...tlsPaths(flags, 'etcd'),
+    ...tlsPaths(flags, engine),
     user: user || undefined,
-    password: rest.length > 0 ? rest.join(':') : process.env.ETCDCTL_PASSWORD || undefined,
+    password: rest.length > 0 ? rest.join(':') : process.env[variables.password] || undefined,
   };
 }
 

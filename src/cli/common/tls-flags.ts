@@ -3,6 +3,8 @@ import { type Command, Option } from 'commander';
 import type { TlsFiles } from '../../../engine/client/tls/tls-files.ts';
 import { TLS_SCHEME } from '../../../engine/client/tls/tls-options.ts';
 import { isLoopback } from '../../../engine/protocol/control/member-address.ts';
+import type { Engine } from '../../cluster/engine.ts';
+import { engineAt, QUORUMLAB } from '../../cluster/engines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 
 export interface TlsFlags {
@@ -29,12 +31,8 @@ export function withTlsOptions(command: Command): Command {
 }
 
 /** Returns the paths from the flags, or else from the environment variables for this kind of cluster. */
-export function tlsPaths(flags: TlsFlags, engine: 'quorumlab' | 'etcd'): TlsFiles {
-  const { env } = process;
-  const [ca, cert, key] =
-    engine === 'etcd'
-      ? [env.ETCDCTL_CACERT, env.ETCDCTL_CERT, env.ETCDCTL_KEY]
-      : [env.QUORUMLAB_CA, env.QUORUMLAB_CERT, env.QUORUMLAB_KEY];
+export function tlsPaths(flags: TlsFlags, { variables }: Engine): TlsFiles {
+  const [ca, cert, key] = [variables.ca, variables.cert, variables.key].map((name) => process.env[name]);
   return {
     ca: flags.ca ?? (ca || undefined),
     certificate: flags.cert ?? (cert || undefined),
@@ -55,11 +53,11 @@ export function rejectUnusedTls(
   const { ca, cert, key, keyFile } = flags;
   const given = Object.entries({ '--ca': ca, '--cert': cert, '--key': key, '--key-file': keyFile });
   const flag = given.find(([, path]) => path !== undefined)?.[0];
-  const isEtcd = addresses.some((address) => address.startsWith('http://'));
+  const { urls, variables } = engineAt(addresses);
   const bare = addresses.map((address) => address.replace(/^\w+:\/\//, ''));
-  const advice = advise(bare.map((address) => `${isEtcd ? 'https://' : TLS_SCHEME}${address}`).join(','));
+  const advice = advise(bare.map((address) => `${urls ? 'https://' : TLS_SCHEME}${address}`).join(','));
   if (flag !== undefined) throw new UsageError(`${flag} requires endpoints that use TLS. ${advice}`);
-  const variable = isEtcd ? 'ETCDCTL_CACERT' : 'QUORUMLAB_CA';
+  const variable = variables.ca;
   const isRemote = bare.some((address) => !isLoopback(address.replace(/^\[|\]?(:\d+)?\/?$/g, '')));
   if (hasPassword && isRemote && process.env[variable])
     throw new UsageError(
@@ -69,7 +67,7 @@ export function rejectUnusedTls(
 
 /** Returns the paths for tls:// addresses. Throws a UsageError if a client certificate lacks its key, or the reverse. */
 export function nodeTlsPaths(flags: TlsFlags): TlsFiles {
-  const paths = tlsPaths(flags, 'quorumlab');
+  const paths = tlsPaths(flags, QUORUMLAB);
   if (paths.certificate !== undefined && paths.key === undefined)
     throw new UsageError(
       `the client certificate needs its key. Pass ${flags.keyFlag ?? '--key'}, or set QUORUMLAB_KEY`,

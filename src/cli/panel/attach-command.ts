@@ -8,10 +8,11 @@ import { leaderOf } from '../../analysis/model/leader.ts';
 import { followedLeader } from '../../analysis/model/membership.ts';
 import { programFiles } from '../../backend/app-paths.ts';
 import { failuresOf } from '../../cluster/attach/attach-error.ts';
+import { engineAt } from '../../cluster/engines.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
-import { etcdAccess, integer, isPlainUrl, isUrl } from '../common/client-options.ts';
-import { warnOfIgnoredSkipVerify, withSettingHints } from '../common/etcd-errors.ts';
+import { integer, isPlainUrl, urlCredentials } from '../common/client-options.ts';
+import { warnOfIgnoredSetting, withSettingHints } from '../common/connection-advice.ts';
 import { CliExitCode, EXIT_CODES_HELP, UnavailableError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 import { nodeTlsPaths, rejectUnusedTls, type TlsFlags, withTlsOptions } from '../common/tls-flags.ts';
@@ -65,10 +66,10 @@ ${EXIT_CODES_HELP}`,
     )
     .action(async (target: string, flags: AttachFlags) => {
       const request = requestOf(target, flags);
-      warnOfIgnoredSkipVerify(listedAddresses(target));
+      warnOfIgnoredSetting(listedAddresses(target));
       await (flags.print ? print(request, flags) : serve(request, flags)).catch((error: unknown) => {
         if (!(error instanceof UnavailableError)) throw error;
-        const engine = isUrl(target) ? 'etcd' : 'quorumlab';
+        const engine = engineAt(listedAddresses(target));
         throw new UnavailableError(
           withSettingHints(error.message, failuresOf(error), engine, { hasUserFlag: true }),
         );
@@ -81,8 +82,9 @@ function requestOf(target: string, flags: AttachFlags): AttachRequest {
   const password = process.env.QUORUMLAB_PASSWORD || undefined;
   const addresses = listedAddresses(target);
   const advise = (secure: string): string => `Attach to ${secure}`;
-  if (addresses.some(isUrl)) {
-    const access = etcdAccess(flags);
+  const engine = engineAt(addresses);
+  if (engine.urls) {
+    const access = urlCredentials(engine, flags);
     if (addresses.every(isPlainUrl)) rejectUnusedTls(flags, addresses, access.user !== undefined, advise);
     return { target, ...access, password: access.password ?? password };
   }

@@ -23,10 +23,10 @@ import { type NodeOwner, readNodeOwner } from '../../../engine/node/disk/node-ow
 import { readError } from '../../../engine/node/disk/read-error.ts';
 import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import { renameWithRetry } from '../../../engine/node/disk/retry-busy.ts';
-import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { explained, FileSystemError, type FolderLock } from '../../../engine/storage/files/file-system.ts';
-import { CLUSTER_ENGINES, ENGINES } from '../engines.ts';
+import { CLUSTER_ENGINES, engineNamed } from '../engines.ts';
 import { type ClusterFolder, founders, HOST, MEMORY_LOST_MARK, type NodeRecord } from './cluster-host.ts';
 import { findForeignFile, isData, nodeDirsIn, REMOVED_FOLDER } from './foreign-files.ts';
 import { keepCopy } from './keep-copy.ts';
@@ -40,7 +40,7 @@ const CLUSTER_COPY = 'cluster.copy.json';
 const clusterFile = z.object({
   version: z.literal(1),
   /** Absent: our own nodes. */
-  engine: z.enum(CLUSTER_ENGINES).optional(),
+  engine: z.enum(Object.keys(PROFILES) as ClusterEngine[]).optional(),
   clusterId: z.string().min(1).max(100),
   createdAt: z.string(),
   /** Nodes that have run in this cluster. If the folder of one of them is empty, its log and votes were lost. */
@@ -82,7 +82,7 @@ export interface ClusterFolderOptions {
 
 /** Where the panel keeps its clusters inside its data folder. */
 export function panelFolder(engine: ClusterEngine = 'quorumlab'): string {
-  return join(ENGINES[engine].appDir, 'cluster');
+  return join(engineNamed(engine).appDir, 'cluster');
 }
 
 /**
@@ -165,7 +165,7 @@ export async function openClusterFolder({
       ephemeral,
       isNew: found === null && facts.members.length === 0,
       engine,
-      hasFixedPorts: ENGINES[engine].hasFixedPorts,
+      hasFixedPorts: engineNamed(engine).hasFixedPorts,
       get clusterId() {
         return facts.clusterId;
       },

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { FILE_MANAGER_FILES } from '../../../engine/node/disk/file-manager-files.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { FILES_OF_A_NODE } from '../../../engine/storage/log/memory-mark.ts';
+import { engineNamed } from '../engines.ts';
 
 /** Holds the directories of removed nodes that the user wanted to keep. */
 export const REMOVED_FOLDER = 'removed';
@@ -21,8 +22,9 @@ export function nodeDirsIn(root: string): string[] {
 
 /** Returns the path of one such file in `root`, or null. */
 export function findForeignFile(root: string, engine: ClusterEngine): string | null {
+  const { nodeData } = engineNamed(engine);
   const isNodeFile = (name: string): boolean =>
-    engine === 'etcd' ? name === 'member' : FILES_OF_A_NODE.test(name) || AUXILIARY_FILES.test(name);
+    nodeData ? name === nodeData.directory : FILES_OF_A_NODE.test(name) || AUXILIARY_FILES.test(name);
   const [path] = [
     ...nodeDirsIn(root).flatMap((directory) => otherFiles(directory, isNodeFile)),
     ...otherFiles(join(root, REMOVED_FOLDER), (name) => REMOVED_NODE.test(name)),

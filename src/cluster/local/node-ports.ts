@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import getPort, { clearLockedPorts } from 'get-port';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { ENGINES } from '../engines.ts';
+import { engineNamed } from '../engines.ts';
 import { type ClusterFolder, HOST, type NodePorts, type NodeRecord } from './cluster-host.ts';
 
 export { HOST, type NodePorts };
@@ -133,7 +133,7 @@ export async function choosePorts(
   const ids = present.map(({ nodeId }) => nodeId);
   // Founders are told the ports of all others at every start, so they can go back to the usual ones. Members of etcd are not.
   const isBound = ({ joined, peer }: NodeRecord) =>
-    joined || (ENGINES[folder.engine].hasFixedPorts && peer !== 0);
+    joined || (engineNamed(folder.engine).hasFixedPorts && peer !== 0);
   const remembered = wishes.anyPorts ? folder.nodes : folder.nodes.filter(isBound);
   const reserved = folder.nodes.filter((node) => !node.present);
   const chosen = await apartFromOthers(ids, { ...wishes, remembered, reserved });

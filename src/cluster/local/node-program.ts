@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
 import { nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
 import { SECRET_VARIABLES, SECRETS } from '../../../engine/protocol/control/secrets.ts';
-import { ENGINES } from '../engines.ts';
+import { engineNamed } from '../engines.ts';
 import type { NodeLaunch, NodeSettings } from './node-launcher.ts';
 
 /** The program of a node beside that of our own nodes, `entryPath`. */
 export function programOf(entryPath: string, { engine = 'quorumlab' }: Pick<NodeLaunch, 'engine'>): string {
-  const { adapter } = ENGINES[engine];
+  const { adapter } = engineNamed(engine);
   return adapter === undefined ? entryPath : join(dirname(entryPath), adapter);
 }
 

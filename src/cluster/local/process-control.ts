@@ -6,6 +6,7 @@ import { createKillToken, takeKillReport, takeUnsent } from '../../../engine/nod
 import { removeFile } from '../../../engine/node/disk/remove-path.ts';
 import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
 import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
+import { engineNamed } from '../engines.ts';
 import type { ClusterFolder } from './cluster-host.ts';
 import type { NodeLaunch, NodeProcess, ProcessEnd } from './node-launcher.ts';
 import { guardProcess } from './process-guard.ts';
@@ -68,7 +69,7 @@ export function controlProcess(
         sendSignal(pid, 'SIGKILL');
       },
       pause(request) {
-        if (pauseMethod === 'request' && engine !== 'quorumlab') {
+        if (pauseMethod === 'request' && !engineNamed(engine).pausesOnRequest) {
           throw new Error(
             `n${settings.nodeId} cannot be paused: ${engine} needs SIGSTOP for that, which Windows does not have. Cut the node's links instead, which has the same effect on its peers.`,
           );

@@ -1,8 +1,8 @@
 // Makes the processes of a test that hangs print their goroutines.
 import { spawnSync } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
+import type { ProcessGroup } from '../../../cluster/local/process-group.ts';
 import { trySignal } from '../../../cluster/local/process-guard.ts';
-import type { ProcessGroup } from '../process-group.ts';
 
 const POLL_MS = 100;
 /** The time that one process gets to print its goroutines. */

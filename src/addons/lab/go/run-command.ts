@@ -1,6 +1,6 @@
 // Runs the user's command once, reads its output, and stops it if it hangs.
 import { statSync, writeFileSync } from 'node:fs';
-import { type GroupExit, startProcessGroup } from '../process-group.ts';
+import { type GroupExit, startProcessGroup } from '../../../cluster/local/process-group.ts';
 import { LineSplitter } from './lines.ts';
 import { OutputLog } from './output-log.ts';
 import { printStacks } from './print-stacks.ts';

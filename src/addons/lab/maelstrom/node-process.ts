@@ -1,5 +1,9 @@
 // One incarnation of a node: its process, the lines that it reads and writes, and the limits on both.
-import { type GroupExit, type ProcessGroup, startProcessGroup } from '../process-group.ts';
+import {
+  type GroupExit,
+  type ProcessGroup,
+  startProcessGroup,
+} from '../../../cluster/local/process-group.ts';
 import { excerpt, idText, type Message, parseMessage, withId } from './message.ts';
 import type { NodeLog } from './node-log.ts';
 import type { Delivery, Limits, NodeState, Report } from './types.ts';

@@ -36,7 +36,7 @@ function AttachForm({ onClose }: { onClose: () => void }) {
   // However the dialog is closed.
   useEffect(() => actions.giveUpAttaching, [actions]);
   const isSecure = /^(https|tls):/.test(draft.target.trim());
-  const isEtcd = /^https?:/.test(draft.target.trim());
+  const isUrl = /^https?:/.test(draft.target.trim());
   const field = (name: keyof Draft, label: string, placeholder: string) => (
     <Field
       {...{ label, placeholder }}
@@ -53,7 +53,7 @@ function AttachForm({ onClose }: { onClose: () => void }) {
     const password = draft.password === '' ? rest.join(':') : draft.password;
     remember('attach', { ...draft, target, user, password: '' });
     setState({ isBusy: true, failure: null });
-    const failure = await actions.attach(requestOf({ ...draft, user, password }, { isEtcd, isSecure })).then(
+    const failure = await actions.attach(requestOf({ ...draft, user, password }, { isUrl, isSecure })).then(
       () => null,
       (error: Error) => error.message,
     );
@@ -68,12 +68,12 @@ function AttachForm({ onClose }: { onClose: () => void }) {
       {field('target', 'Address', 'host:port, tls://host:port or an etcd URL')}
       {isSecure ? (
         <>
-          {field('ca', 'CA certificate', isEtcd ? '/etc/etcd/ca.pem' : '/etc/quorumlab/ca.pem')}
+          {field('ca', 'CA certificate', isUrl ? '/etc/etcd/ca.pem' : '/etc/quorumlab/ca.pem')}
           {field('certificate', 'Client certificate', 'File path (optional)')}
           {field('key', 'Client key', 'File path (optional)')}
         </>
       ) : null}
-      {isEtcd ? field('user', 'User', 'Optional') : null}
+      {isUrl ? field('user', 'User', 'Optional') : null}
       {field('password', 'Password', 'Optional; not saved')}
       {state.failure === null ? null : (
         <p role="alert" className="selectable col-span-2 mt-1 break-words text-bad">
@@ -115,16 +115,13 @@ function Field({ name, label, placeholder, value, onChange }: FieldProps) {
 }
 
 /** Without what is not asked for, and what was left empty. */
-function requestOf(
-  draft: Draft,
-  { isEtcd, isSecure }: { isEtcd: boolean; isSecure: boolean },
-): AttachRequest {
+function requestOf(draft: Draft, { isUrl, isSecure }: { isUrl: boolean; isSecure: boolean }): AttachRequest {
   const given = (name: keyof Draft, isAsked: boolean) =>
     isAsked && draft[name].trim() !== '' ? { [name]: draft[name].trim() } : {};
   return {
     target: draft.target.trim(),
     ...{ ...given('ca', isSecure), ...given('certificate', isSecure), ...given('key', isSecure) },
-    ...given('user', isEtcd),
+    ...given('user', isUrl),
     ...(draft.password === '' ? {} : { password: draft.password }),
   };
 }

@@ -1,27 +1,11 @@
 // A password must not reach the network when the address of a server that requires TLS lacks tls:// or https://.
-import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../engine/client/client.ts';
-import { EtcdSource } from '../../../../src/addons/etcd/attach/etcd-source.ts';
 import { NodeSource } from '../../../../src/cluster/attach/node-source.ts';
 import { startCluster } from '../../../engine/node/in-process-cluster.ts';
+import { rejectingServer } from './rejecting-server.ts';
 
 const password = 'correct horse';
-
-/** Starts a server that sends `reply` to every request. `received` resolves to the text of the first connection. */
-async function rejectingServer(reply) {
-  const server = createServer();
-  const received = new Promise((resolve) => {
-    server.on('connection', (socket) => {
-      const chunks = [];
-      socket.on('data', (chunk) => chunks.push(chunk)).once('data', () => socket.end(reply));
-      socket.on('error', () => {}).on('close', () => resolve(chunks.join('')));
-    });
-  });
-  await new Promise((listening) => server.listen(0, '127.0.0.1', listening));
-  onTestFinished(() => void server.close());
-  return { address: `127.0.0.1:${server.address().port}`, received };
-}
 
 /** Returns a client that takes the node at `address` for a remote one. */
 function remoteClient(address) {
@@ -49,16 +33,6 @@ test('attaching sends no password to a node that requires TLS', async () => {
   onTestFinished(() => source.close());
   await expect(source.read(server.address)).rejects.toThrow('the node requires TLS');
   expect(await server.received).not.toContain('Authorization');
-});
-
-test('attaching sends no password to an etcd member that requires TLS', async () => {
-  const server = await rejectingServer(
-    'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n',
-  );
-  const source = new EtcdSource('http:', { user: 'root', password });
-  onTestFinished(() => source.close());
-  await expect(source.read(server.address)).rejects.toThrow('use https://');
-  expect(await server.received).not.toContain(password);
 });
 
 test('a node that accepts plain connections receives the password', async () => {

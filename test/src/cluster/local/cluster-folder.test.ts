@@ -6,8 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeNodeOwner } from '../../../../engine/node/disk/node-owner.ts';
-import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
-import { findClusterIn, openClusterFolder } from '../../../../src/cluster/local/cluster-folder.ts';
+import { openClusterFolder } from '../../../../src/cluster/local/cluster-folder.ts';
 import { findForeignFile } from '../../../../src/cluster/local/foreign-files.ts';
 import { LocalCluster } from '../../../../src/cluster/local/local-cluster.ts';
 
@@ -147,21 +146,6 @@ test('nodes of different clusters are not taken for one', async () => {
   note(1, 'ours', [1, 2, 3]);
   note(2, 'other', [1, 2, 3]);
   expect(['ours', 'other']).not.toContain(await newClusterId());
-});
-
-test('panel and command line find the clusters of each other, by what their nodes are', async () => {
-  const make = async (place: string, engine: ClusterEngine) => {
-    const folder = await openClusterFolder({ path: join(path, place), engine, wayOut: 'elsewhere' });
-    await folder.close();
-  };
-  await make('cluster', 'quorumlab');
-  expect(findClusterIn(path, 'etcd')).toBeNull();
-  await make('etcd/cluster', 'etcd');
-  expect(findClusterIn(path, 'etcd')).toBe(join(path, 'etcd/cluster'));
-  expect(findClusterIn(path)).toBe(join(path, 'cluster'));
-  await make('', 'etcd');
-  expect(findClusterIn(path, 'etcd')).toBe(path);
-  expect(findClusterIn(path, 'quorumlab')).toBe(join(path, 'cluster'));
 });
 
 test.each([false, true])(

@@ -1,8 +1,10 @@
-// Adds to errors about etcd and TLS what a user of the command line needs: the cause, and the flag or variable to set.
+// Adds to connection errors what a user of the command line needs: the cause, and the flag or variable to set.
 
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { FailureCause } from '../../../engine/client/failure-cause.ts';
 import { withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
+import type { Engine } from '../../cluster/engine.ts';
+import { engineAt, URL_ENGINE } from '../../cluster/engines.ts';
 import { remark } from './terminal.ts';
 import type { PemTexts, TlsFlags } from './tls-flags.ts';
 
@@ -20,16 +22,11 @@ export async function explainClientError(
   const suspects = endpoints
     .map(withoutTlsScheme)
     .filter((address) => isForeign(address) || (tls === undefined && error.causes[address] === 'silent'));
-  if (suspects.length === 0) return error;
-  const { diagnoseAddress, diagnoseSilentAddress, diagnoseTlsAddress } = await import(
-    '../../cluster/attach/diagnose-address.ts'
-  );
+  const files = tls === undefined ? null : { ca: tls.ca, certificate: tls.cert, key: tls.key };
   const diagnoses = await Promise.all(
-    suspects.map((address) => {
-      if (tls !== undefined)
-        return diagnoseTlsAddress(address, { ca: tls.ca, certificate: tls.cert, key: tls.key });
-      return isForeign(address) ? diagnoseAddress(address, null) : diagnoseSilentAddress(address);
-    }),
+    suspects.map((address) =>
+      URL_ENGINE?.urls?.diagnose(address, isForeign(address) ? 'foreign' : 'silent', files),
+    ),
   );
   const found = suspects.flatMap((address, at) => (diagnoses[at] ? { address, ...diagnoses[at] } : []));
   if (found.length === 0) return error;
@@ -49,24 +46,19 @@ export async function explainClientError(
 export function withSettingHints(
   message: string,
   causes: readonly (FailureCause | undefined)[],
-  engine: 'quorumlab' | 'etcd',
+  { variables: { ca, cert, key, user } }: Engine,
   { keyFlag = '--key', hasUserFlag = false }: Pick<TlsFlags, 'keyFlag'> & { hasUserFlag?: boolean },
 ): string {
-  const [prefix, ca] = engine === 'etcd' ? ['ETCDCTL', 'ETCDCTL_CACERT'] : ['QUORUMLAB', 'QUORUMLAB_CA'];
   const settings = [
     ['needsCa', `Pass --ca, or set ${ca}.`],
-    ['needsCertificate', `Pass --cert and ${keyFlag}, or set ${prefix}_CERT and ${prefix}_KEY.`],
-    ['needsUser', hasUserFlag ? 'Pass --user, or set ETCDCTL_USER.' : 'Set ETCDCTL_USER.'],
+    ['needsCertificate', `Pass --cert and ${keyFlag}, or set ${cert} and ${key}.`],
+    ['needsUser', hasUserFlag ? `Pass --user, or set ${user}.` : `Set ${user}.`],
   ] as const;
   const hints = settings.filter(([cause]) => causes.includes(cause)).map(([, hint]) => hint);
   return hints.length === 0 ? message : [message.replace(/\.?$/, '.'), ...hints].join(' ');
 }
 
-/** Prints a warning if etcdctl would skip the verification of a server certificate that Quorumlab verifies. */
-export function warnOfIgnoredSkipVerify(endpoints: readonly string[]): void {
-  const isSet = /^(1|t|true)$/i.test(process.env.ETCDCTL_INSECURE_SKIP_TLS_VERIFY ?? '');
-  if (!isSet || !endpoints.some((endpoint) => endpoint.startsWith('https://'))) return;
-  remark(
-    'warning: ETCDCTL_INSECURE_SKIP_TLS_VERIFY is ignored. Set ETCDCTL_CACERT to the CA certificate, or to the server certificate if it is self-signed.',
-  );
+export function warnOfIgnoredSetting(addresses: readonly string[]): void {
+  const warning = engineAt(addresses).urls?.ignoredSetting(addresses);
+  if (warning) remark(`warning: ${warning}`);
 }

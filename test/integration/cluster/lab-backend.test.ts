@@ -8,7 +8,7 @@ import { MaelstromCluster } from '../../../src/addons/lab/maelstrom/cluster.ts';
 import { readTape } from '../../../src/analysis/recording/reader.ts';
 import { Playback } from '../../../src/playback/playback.ts';
 
-const NODE = fileURLToPath(new URL('./backend-fixtures/unelected-node.mjs', import.meta.url));
+const NODE = fileURLToPath(new URL('./lab-maelstrom-fixture/unelected-node.mjs', import.meta.url));
 
 it("controls a user's programs, reports their violations and records their past", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'quorumlab-lab-'));

@@ -5,15 +5,11 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP, connect as netConnect } from 'node:net';
 import { connect as tlsConnect } from 'node:tls';
-import { splitAddress } from '../../../engine/client/dial.ts';
-import { lookup } from '../../../engine/client/dns-lookup.ts';
-import type { Failure } from '../../../engine/client/failure-cause.ts';
-import { contextDefaults } from '../../../engine/client/tls/context-defaults.ts';
-import {
-  classifyFailure,
-  isHttp2Preface,
-  type TlsCredentials,
-} from '../../addons/etcd/node/connection-errors.ts';
+import { splitAddress } from '../../../../engine/client/dial.ts';
+import { lookup } from '../../../../engine/client/dns-lookup.ts';
+import type { Failure } from '../../../../engine/client/failure-cause.ts';
+import { contextDefaults } from '../../../../engine/client/tls/context-defaults.ts';
+import { classifyFailure, isHttp2Preface, type TlsCredentials } from '../node/connection-errors.ts';
 
 export type Scheme = 'http:' | 'https:';
 

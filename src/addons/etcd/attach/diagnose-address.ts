@@ -1,6 +1,7 @@
 // Explains why an address that the user entered did not work, and which address or setting to use instead.
-import type { Failure } from '../../../engine/client/failure-cause.ts';
-import { GRPC_ONLY, type TlsCredentials } from '../../addons/etcd/node/connection-errors.ts';
+import type { Failure } from '../../../../engine/client/failure-cause.ts';
+import type { Symptom } from '../../../cluster/engine.ts';
+import { GRPC_ONLY, type TlsCredentials } from '../node/connection-errors.ts';
 import { probeGreeting, probeHttps, probePort, type Scheme, type Service } from './port-probe.ts';
 
 /**
@@ -15,16 +16,23 @@ export async function diagnoseAddress(
   return diagnose(await probePort(address, given ?? 'http:', credentials), address, given);
 }
 
+/** Like `diagnoseAddress`, for an address that was entered as that of a Quorumlab node. */
+export function diagnoseNodeAddress(
+  address: string,
+  symptom: Symptom,
+  tls: TlsCredentials | null,
+): Promise<Failure | null> {
+  if (tls !== null) return diagnoseTlsAddress(address, tls);
+  return symptom === 'foreign' ? diagnoseAddress(address, null) : diagnoseSilentAddress(address);
+}
+
 /** Like `diagnoseAddress`, for an address without a scheme that did not respond. A gRPC port waits after a short request. */
-export async function diagnoseSilentAddress(address: string): Promise<Failure | null> {
+async function diagnoseSilentAddress(address: string): Promise<Failure | null> {
   return diagnose(await probeGreeting(address), address, null);
 }
 
 /** Like `diagnoseAddress`, for an address that the user entered with tls://. Opens no plain connection. */
-export async function diagnoseTlsAddress(
-  address: string,
-  credentials: TlsCredentials,
-): Promise<Failure | null> {
+async function diagnoseTlsAddress(address: string, credentials: TlsCredentials): Promise<Failure | null> {
   const service = await probeHttps(address, credentials);
   if (service === null || service.kind === 'quorumlab' || service.kind === 'tlsFailure') return null;
   const reason = also(`tls:// means a Quorumlab node; for etcd, use https://${address}`, problemOf(service));

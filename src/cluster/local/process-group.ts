@@ -5,7 +5,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { PassThrough, type Readable, type Writable } from 'node:stream';
-import { GROUP_MARKER, guardGroup, trySignal } from '../../cluster/local/process-guard.ts';
+import { GROUP_MARKER, guardGroup, trySignal } from './process-guard.ts';
 import { invocationOf } from './windows-command.ts';
 
 const IS_WINDOWS = process.platform === 'win32';

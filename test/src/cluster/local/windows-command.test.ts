@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { startProcessGroup } from '../../../../src/addons/lab/process-group.ts';
-import { invocationOf } from '../../../../src/addons/lab/windows-command.ts';
+import { startProcessGroup } from '../../../../src/cluster/local/process-group.ts';
+import { invocationOf } from '../../../../src/cluster/local/windows-command.ts';
 import { imitatePlatform } from '../../../support/imitate-platform.ts';
 import { temporaryDirectory } from '../../../support/temporary-directory.ts';
 
