@@ -6,9 +6,9 @@ import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
 import { DEFAULT_RULES, EDITABLE_RULES, SWITCHES } from '../../engine/protocol/control/stepping.ts';
 import { commandSchema } from './console/command-schema.ts';
 import { nodeId } from './console/commands/field-schemas.ts';
-import type { CallArgument, CallChannel } from './contract.ts';
+import { type CallArgument, type CallChannel, KEPT_WORK_MAX } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
-import { choiceSchema, KEPT_WORK_MAX, LINK_CHARACTERS_MAX } from './link-format.ts';
+import { choiceSchema, LINK_CHARACTERS_MAX } from './link-format.ts';
 import { SEARCH_SEED_MAX } from './what-if/report.ts';
 
 /** Milliseconds since 1970. */

@@ -24,6 +24,9 @@ import type { ComparisonProgress } from './durability-comparison.ts';
 import type { KeyCopies, KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 import type { WhatIfProgress, WhatIfReport, WhatIfRequest } from './what-if/report.ts';
 
+/** A window keeps this many records of work. */
+export const KEPT_WORK_MAX = 200;
+
 export interface ActiveWatch {
   watchId: number;
   /** Describes the watched keys. */

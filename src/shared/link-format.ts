@@ -18,8 +18,6 @@ declare const URLSearchParams: new (
 
 /** The moves are not compressed, so this also bounds their decoded size. */
 export const LINK_CHARACTERS_MAX = 64_000;
-/** A window keeps this many records of work. */
-export const KEPT_WORK_MAX = 200;
 /** Precedes a move that failed after it had changed the state. */
 const FAILED = '!';
 

@@ -1,7 +1,6 @@
 // Keeps a reader's completed lessons and work in this browser, or until the window closes if it has no storage.
 import { create } from 'zustand';
-import type { CallResult } from '../../shared/contract.ts';
-import { KEPT_WORK_MAX } from '../../shared/link-format.ts';
+import { type CallResult, KEPT_WORK_MAX } from '../../shared/contract.ts';
 import { recall, remember } from '../browser/remember.ts';
 import { playgroundData } from '../transport/playground-data.ts';
 
