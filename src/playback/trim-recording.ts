@@ -1,5 +1,6 @@
 // Cuts a tape to the time between two moments, also one that is too long to be read at once.
 
+import { withoutClientNames } from '../analysis/recording/client-names.ts';
 import { readTape } from '../analysis/recording/reader.ts';
 import { LATE_MS, lateReports } from './late-reports.ts';
 import { Playback } from './playback.ts';
@@ -19,6 +20,11 @@ export interface TapeChunk {
   text: string;
 }
 
+export interface ExcerptOptions {
+  /** Keeps the client names of other programs, for a recording that also gets their requests. */
+  withClientNames?: boolean;
+}
+
 /**
  * Put together, the texts are one tape. The folders of the nodes are not in it, since it is given to others. `chunkAt`: reads the
  * part with this moment. Rejects when nothing of that time is kept.
@@ -26,9 +32,10 @@ export interface TapeChunk {
 export async function excerptOf(
   chunkAt: (at: number) => Promise<TapeChunk>,
   stretch: Stretch,
+  options: ExcerptOptions = {},
 ): Promise<string[]> {
   const texts: string[] = [];
-  for await (const text of excerptParts(chunkAt, stretch)) texts.push(text);
+  for await (const text of excerptParts(chunkAt, stretch, options)) texts.push(text);
   return texts;
 }
 
@@ -47,7 +54,10 @@ function withoutFolders(text: string): string {
 export async function* excerptParts(
   chunkAt: (at: number) => Promise<TapeChunk>,
   { from, to }: Stretch,
+  { withClientNames = false }: ExcerptOptions = {},
 ): AsyncGenerator<string> {
+  const redacted = (text: string): string =>
+    withoutFolders(withClientNames ? text : withoutClientNames(text));
   let last: string | null = null;
   let at: number | null = from;
   while (at !== null && at <= to) {
@@ -57,7 +67,7 @@ export async function* excerptParts(
     if (chunk.from > to) throw new Error('The recording no longer covers that time.');
     const isWhole = from <= chunk.from && chunk.to !== null && chunk.to <= to;
     const text = isWhole ? chunk.text : trimTape(chunk.text, { from, to });
-    yield withoutFolders(last === null || chunk.from > at ? withCut(text) : text);
+    yield redacted(last === null || chunk.from > at ? withCut(text) : text);
     last = text;
     at = chunk.to;
   }
@@ -68,7 +78,7 @@ export async function* excerptParts(
     new Playback(saved).viewAt(to),
     saved.header.startedAt,
   );
-  if (told.length > 0) yield withoutFolders(textOf(told));
+  if (told.length > 0) yield redacted(textOf(told));
 }
 
 /** Says in the picture behind its header that it does not follow from lines before it, such as those of another saved part. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Bridge } from '../shared/contract.ts';
 import type { Attachment } from './every-kill-point-types.ts';
 import { readRequests, requestTable, tableExcerpt } from './request-report.ts';
-import { saveRecording } from './save-recording.ts';
+import { recordingContent } from './save-recording.ts';
 
 /** The backend of the failure's cluster, which is still running. */
 export type FailureSource = Pick<Bridge, 'call'>;
@@ -29,7 +29,10 @@ export async function saveFailureFiles(
   };
   try {
     const replay = fileOf(`${subject}-replay.html`, 'text/html');
-    await saveRecording(backend, replay.path);
+    const page = await recordingContent(backend, replay.name, { withRequests: true });
+    await mkdir(directory, { recursive: true });
+    // Like the runner's other attachments, it follows the umask, because another account often collects the report.
+    await writeFile(replay.path, page);
     files.attachments.push(replay);
   } catch (error) {
     failed('replay', error);

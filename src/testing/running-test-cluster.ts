@@ -40,6 +40,7 @@ import type {
   ArmedKill,
   KillOptions,
   KillPoint,
+  RecordingOptions,
   Target,
   TestCluster,
   TestClusterOptions,
@@ -312,9 +313,9 @@ export class RunningTestCluster implements TestCluster {
     return this.#backend;
   }
 
-  async saveRecording(path: string): Promise<void> {
+  async saveRecording(path: string, options: RecordingOptions = {}): Promise<void> {
     this.#mustNotBeStopped();
-    await saveRecording(this.#backend, path);
+    await saveRecording(this.#backend, path, options);
   }
 
   stop(): Promise<void> {

@@ -11,6 +11,11 @@ export type AnyTarget = Target | 'all';
 /** The ID of the affected node, or for `all` the IDs of the affected nodes. */
 export type Affected<T extends AnyTarget> = T extends 'all' ? number[] : number;
 
+export interface RecordingOptions {
+  /** Includes the clients' requests, with their keys, values and client names. The default is false. */
+  withRequests?: boolean;
+}
+
 /** `before-replication`: no other node has the write. `after-commit`: the write is committed, and no reply has left. */
 export type KillPoint = ControlKillPoint;
 export type DiskFaultName = NamedDiskFault;
@@ -121,8 +126,8 @@ export interface TestCluster {
   windowUrl(): Promise<string>;
   /** Resolves to the requests on keys that the nodes have received from any client, except those of `run()` and the window. */
   requests(): Promise<TestRequests>;
-  /** Writes the cluster's recording, with its requests. A name that ends in `.html` gets a page that opens at the first fault. */
-  saveRecording(path: string): Promise<void>;
+  /** Writes the cluster's recording with mode 0600. A name that ends in `.html` gets a page that opens at the first fault. */
+  saveRecording(path: string, options?: RecordingOptions): Promise<void>;
   /** Stops the nodes and deletes their data directories. */
   stop(): Promise<void>;
 }

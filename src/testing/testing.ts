@@ -22,6 +22,7 @@ export type {
   DiskFaultName,
   KillOptions,
   KillPoint,
+  RecordingOptions,
   Target,
   TestCluster,
   TestClusterOptions,

@@ -1,5 +1,5 @@
 // Writes files that show keys and values, such as recordings and their exports, so that only their owner can read them.
-import { constants, type FileHandle, open } from 'node:fs/promises';
+import { constants, type FileHandle, open, writeFile } from 'node:fs/promises';
 
 const PRIVATE_MODE = 0o600;
 
@@ -26,10 +26,13 @@ export async function openPrivateFile(
   }
 }
 
-export async function writePrivateFile(path: string, text: string): Promise<void> {
+export async function writePrivateFile(
+  path: string,
+  content: string | Uint8Array | readonly string[],
+): Promise<void> {
   const file = await openPrivateFile(path);
   try {
-    await file.writeFile(text);
+    await writeFile(file, content);
   } finally {
     await file.close();
   }

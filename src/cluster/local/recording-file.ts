@@ -4,6 +4,7 @@ import { constants, type FileHandle } from 'node:fs/promises';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { TAPE_VERSION } from '../../analysis/model/recording-line.ts';
+import { withoutClientNames } from '../../analysis/recording/client-names.ts';
 import { TapeWriter } from '../../analysis/recording/writer.ts';
 import { initialView } from '../../analysis/reducer/reduce.ts';
 import { TimedSamples } from '../../analysis/reducer/timed-samples.ts';
@@ -85,7 +86,8 @@ export class TapeFile {
   }
 
   append(lines: readonly object[]): TapePiece {
-    const bytes = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    const bytes = Buffer.from(withoutClientNames(text));
     const piece = { offset: this.#size, bytes: bytes.length };
     this.#size += bytes.length;
     this.#pendingBytes += bytes.length;

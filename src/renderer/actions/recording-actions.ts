@@ -114,7 +114,7 @@ export function recordingActions({ bridge, stores, tape, notify }: RecordingActi
           return chunk;
         };
         const range = { from: Math.max(0, from), to };
-        const parts = excerptParts(read, range);
+        const parts = excerptParts(read, range, { withClientNames: withRequests });
         const { packed, plainBytes } = await packedOf(
           withRequests ? addRequests(parts, range, bridge) : parts,
         );

@@ -1,7 +1,7 @@
 // Clusters for the tests of others: in one line of TypeScript, and over HTTP.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -142,7 +142,7 @@ describe('startCluster', () => {
     await redis.ping();
     await cluster.heal();
     const path = join(directory, 'new', 'run.tape.jsonl');
-    await cluster.saveRecording(path);
+    await cluster.saveRecording(path, { withRequests: true });
     const text = await readFile(path, 'utf8');
     const clients = new Set(text.match(/"outsideClients":\[[^\]]+\]/g));
     expect([...clients]).toContain('"outsideClients":[{"name":"shop","connections":1}]');
@@ -155,6 +155,27 @@ describe('startCluster', () => {
       path,
     ]);
     expect(check.stdout).toMatch(/^ok\n/);
+  });
+
+  test('a recording is private, and has keys, values and client names only on request', async () => {
+    const cluster = await start(1);
+    const directory = await mkdtemp(join(tmpdir(), 'quorumlab-recording-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    const [host, port] = cluster.addressOf(1).split(':');
+    const redis = new Redis({ host, port: Number(port), connectionName: 'secret-name' });
+    onTestFinished(() => redis.disconnect());
+    await redis.set('secret-key', 'secret-value');
+    const path = join(directory, 'run.tape.jsonl');
+    await writeFile(path, '', { mode: 0o644 });
+    const saved = async (options?) => {
+      await cluster.saveRecording(path, options);
+      return readFile(path, 'utf8');
+    };
+    await expect.poll(saved, { timeout: 30_000 }).toContain('"outsideClients":[{');
+    expect(await saved()).not.toContain('secret');
+    expect((await stat(path)).mode & 0o777).toBe(0o600);
+    const secrets = new Set((await saved({ withRequests: true })).match(/secret-[a-z]+/g));
+    expect([...secrets].sort()).toEqual(['secret-key', 'secret-name', 'secret-value']);
   });
 
   test('several stand side by side, on ports and data of their own', async () => {

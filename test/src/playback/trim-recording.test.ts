@@ -1,5 +1,6 @@
 // A part of a tape is a tape: it begins with the picture of its first moment.
 import { expect, test } from 'vitest';
+import { Random } from '../../../engine/platform/random.ts';
 import type { Role } from '../../../engine/raft/types.ts';
 import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
 import { readTape } from '../../../src/analysis/recording/reader.ts';
@@ -9,6 +10,7 @@ import { judgeTape } from '../../../src/checkers/recording/check-recording.ts';
 import { Playback } from '../../../src/playback/playback.ts';
 import { TapeIndex } from '../../../src/playback/recording-index.ts';
 import { excerptOf, excerptParts, type TapeChunk, trimTape } from '../../../src/playback/trim-recording.ts';
+import { SEED } from '../../support/randomised.ts';
 import { roleEvent, sampleProcess, sampleStatus } from '../backend/sample-values.ts';
 
 const TAPE = [
@@ -258,4 +260,39 @@ test('a long excerpt is given part by part, each before the next is read', async
   await parts.next();
   await parts.next();
   expect(read).toBe(2);
+});
+
+test('an excerpt counts the connections of other programs without their names, whatever these contain', async () => {
+  const random = new Random(SEED);
+  const characters = [...'"\\[]{},:é\n', 'secret', '"outsideClients":[', '"connections":1}]'];
+  const randomName = () => `secret${Array.from({ length: 5 }, () => random.pick(characters)).join('')}`;
+  const lists = Array.from({ length: 50 }, () =>
+    Array.from({ length: random.below(4) }, () => ({
+      name: randomName(),
+      connections: random.within([1, 200]),
+    })),
+  );
+  const writer = new TapeWriter(1000);
+  const rows = [
+    { tape: 1, source: 'quorumlab', nodes: ['1'], startedAt: 1000 },
+    writer.frame(initialView({ clusterId: 'names', at: 1000, processes: [sampleProcess(1)] })),
+    ...lists.map((outsideClients, step) => {
+      const at = 1001 + step;
+      return writer.line({ type: 'status', status: { ...sampleStatus(1), at, outsideClients } }, at);
+    }),
+  ];
+  const chunk = { from: 1000, to: null, text: rows.map((row) => `${JSON.stringify(row)}\n`).join('') };
+  const excerpt = async (options?) =>
+    (await excerptOf(async () => chunk, { from: 1010, to: 2000 }, options)).join('');
+  const clientsIn = (text: string) => {
+    const playback = new Playback(readTape(text));
+    return lists.slice(9).map((_, step) => playback.viewAt(1010 + step).nodes[0].status.outsideClients);
+  };
+  const unnamed = (list) =>
+    list.length === 0
+      ? []
+      : [{ name: '', connections: list.reduce((sum, each) => sum + each.connections, 0) }];
+  expect(await excerpt()).not.toContain('secret');
+  expect(clientsIn(await excerpt())).toEqual(lists.slice(9).map(unnamed));
+  expect(clientsIn(await excerpt({ withClientNames: true }))).toEqual(lists.slice(9));
 });
