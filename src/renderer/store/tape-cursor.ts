@@ -47,6 +47,8 @@ export interface TapeState {
   range: TimeRange;
   /** Shown in place of the live cluster; null: none. */
   recording: Recording | null;
+  /** Rises when `recording` changes. As a React key, it discards the components' state of the previous source. */
+  sourceNumber: number;
   /** False: there is no cluster, only the recording. */
   hasLive: boolean;
   /** Whether the live cluster has requests of other programs. */
@@ -82,6 +84,7 @@ export class TapeCursor {
     ...{ outline: null, at: null, speed: SPEED_START, plays: false, replays: 0, failure: null },
     ...{ range: LIVE_RANGE, recording: null, hasLive: true },
     replay: null,
+    sourceNumber: 0,
     hasLiveRequests: false,
   }));
   readonly #recorded: ChunkCache;
@@ -99,6 +102,8 @@ export class TapeCursor {
   #shownAt: number | null = null;
   /** The range to come back to. */
   #liveRange = LIVE_RANGE;
+  /** The range that the timeline has drawn, or null while it is hidden. */
+  #drawnEdges: Edges | null = null;
   /** Rises with each start, so that frames of an earlier one end. */
   #run = 0;
 
@@ -140,6 +145,15 @@ export class TapeCursor {
     return { from: this.store.getState().outline?.from ?? to, to };
   }
 
+  /** Returns the range that the timeline shows. It can end before now, because an idle timeline does not advance. */
+  visibleEdges(): Edges {
+    return this.#drawnEdges ?? edgesOf(this.store.getState().range, this.edges());
+  }
+
+  setDrawnEdges(edges: Edges | null): void {
+    this.#drawnEdges = edges;
+  }
+
   /** Shows this moment, or the nearest there is. Milliseconds since 1970. */
   goTo(at: number): Promise<void> {
     const tape = this.edges();
@@ -177,7 +191,7 @@ export class TapeCursor {
   /** Shows a recording where something went wrong, or at its first election (before it with `hasLeadIn`), until `live`. */
   async open(recording: Recording, { hasLeadIn = false } = {}): Promise<void> {
     const { from, to, spans } = recording.all;
-    const { at, range } = this.store.getState();
+    const { at, range, sourceNumber } = this.store.getState();
     if (at === null) this.#liveRange = { ...range, to: null };
     this.pause();
     this.#shownAt = null;
@@ -204,6 +218,7 @@ export class TapeCursor {
       from;
     this.store.setState({
       recording,
+      sourceNumber: sourceNumber + 1,
       at: begin,
       outline: recording.all,
       range: whole,
@@ -226,7 +241,14 @@ export class TapeCursor {
     this.#chunks = this.#recorded;
     setClockOrigin(null);
     this.pause();
-    this.store.setState({ at: null, failure: null, range: this.#liveRange, recording: null, replay: null });
+    this.store.setState(({ recording, sourceNumber }) => ({
+      at: null,
+      failure: null,
+      range: this.#liveRange,
+      recording: null,
+      sourceNumber: recording === null ? sourceNumber : sourceNumber + 1,
+      replay: null,
+    }));
     if (this.#outline !== null) this.#tell(this.#outline);
     this.#feed.showLive();
   }

@@ -39,6 +39,7 @@ export function Workspace() {
 function Regions() {
   const isPresented = useIsPresented();
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
+  const sourceNumber = useTape((state) => state.sourceNumber);
   const { time, isAutoplay } = useMode();
   const layout = useLayout();
   const hasWideHead = useHasWideHead();
@@ -48,7 +49,7 @@ function Regions() {
   }, [layout]);
   useReplayFocus(time === 'past');
   useAutomaticTab();
-  if (!hasNodes) return <ClientHistory />;
+  if (!hasNodes) return <ClientHistory key={sourceNumber} />;
   const board = (
     <DrawingGuard>
       <Board />
@@ -67,7 +68,7 @@ function Regions() {
           <WideHead />
         </DrawingGuard>
       ) : null}
-      <main className="min-h-0 flex-1">
+      <main key={sourceNumber} className="min-h-0 flex-1">
         {isPresented ? (
           <Presentation />
         ) : layout === 'stacked' ? (

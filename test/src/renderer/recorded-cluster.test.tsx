@@ -1,7 +1,8 @@
 // The window while it shows a recording: it offers nothing that would need the cluster that was recorded.
-import { act, fireEvent, screen, within } from '@testing-library/react';
+import { act, fireEvent, screen, waitFor, within } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { App } from '../../../src/renderer/app.tsx';
+import { showWrite } from '../../../src/renderer/store/interface-store.ts';
 import { openRecording } from '../../../src/renderer/store/recording.ts';
 import { openPanel } from './open-panel.tsx';
 
@@ -66,4 +67,24 @@ test('a tape of clients alone says what came of judging them', async () => {
   expect(screen.getByTestId('promises').title).toBe(
     '1 operation from the clients of this recording: linearizable',
   );
+});
+
+test('the next recording has neither the selections nor the components of the previous one', async () => {
+  const { tape, ui } = await openRecorded({ hasLive: true });
+  const request = {
+    id: 1,
+    at: 5000,
+    node: 1,
+    connection: 'shop',
+    command: 'set',
+    text: 'set token 1',
+    keys: [],
+  };
+  act(() => showWrite(ui, { index: 1, term: 3, request }));
+  const main = screen.getByRole('main');
+  await waitFor(() => expect(main.textContent).toContain('set token 1'));
+  const next = await openRecording(new Blob([ROWS.join('\n')]), 'next.jsonl');
+  await act(() => tape.open(next));
+  expect(document.body.textContent).not.toContain('set token 1');
+  expect(main.isConnected).toBe(false);
 });

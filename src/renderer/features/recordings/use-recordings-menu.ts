@@ -2,7 +2,6 @@
 import { pickFile } from '../../actions/files.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
 import { useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
-import { edgesOf } from '../../model/playback/time-range.ts';
 import { SHIPPED } from '../../transport/shipped-recordings.ts';
 
 const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
@@ -22,11 +21,9 @@ export function useRecordingsMenu(): MenuEntry {
       kind: 'item',
       label,
       onSelect: () => {
-        const all = tape.edges();
-        const seen = edgesOf(tape.store.getState().range, all);
-        void actions.saveRecording(lastMs === null ? seen : { from: all.to - lastMs, to: all.to }, as, {
-          withRequests,
-        });
+        const { to } = tape.edges();
+        const range = lastMs === null ? tape.visibleEdges() : { from: to - lastMs, to };
+        void actions.saveRecording(range, as, { withRequests });
       },
     }));
   const saves = (as: 'recording' | 'page'): MenuEntry[] => {

@@ -1,6 +1,6 @@
 // The strips under the window, and the pointer on them: drag to go back, turn the wheel to see less or more, drag the
 // axis to move it.
-import { type PointerEvent, useMemo, useRef, useState } from 'react';
+import { type PointerEvent, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { PointerLine } from '../../components/pointer-line.tsx';
 import { usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
@@ -44,6 +44,10 @@ export function Strips({
   const { end, refresh } = useEnd(tape, range);
   const from = outline?.from ?? end;
   const edges = useMemo(() => edgesOf(range, { from, to: end }), [range, from, end]);
+  useLayoutEffect(() => {
+    tape.setDrawnEdges(edges);
+    return () => tape.setDrawnEdges(null);
+  }, [tape, edges]);
   const byNode = useMemo(() => spansByNode(outline ?? { spans: [] }), [outline]);
   const present = useView((view) => view.nodes.map(({ process }) => process.nodeId).join(' '));
   const nodes = useMemo(
