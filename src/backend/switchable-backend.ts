@@ -25,6 +25,7 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
   const comparisons = new ComparisonRunner(own.compareDurability);
   const show = (next: WindowHost) => {
     searches.cancel();
+    void comparisons.cancel();
     const before = shown.current;
     shown.show(next);
     if (before !== own) before.close().catch((error: unknown) => console.error(error));

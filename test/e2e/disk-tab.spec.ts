@@ -93,12 +93,16 @@ test('Group commit follows its controls, and Records counts the writes of a batc
 
   await panel.button('Compare modes').click();
   await expect(window.getByTestId('mode-comparison')).toContainText('Writing…');
-  await panel.button('Cancel').click();
+  await choose('Subject', 'Records');
+  await choose('Subject', 'Group commit');
   await expect(window.getByTestId('group-commit')).toContainText('The comparison was canceled.');
 
-  // Present mounts the tab again, which must neither close the table nor start a comparison.
+  // Present mounts the tab again, which must neither close the table nor cancel its comparison.
+  await panel.button('Run again').click();
   await panel.button('Present').click();
   await expect(window.getByRole('button', { name: /^Exit/ })).toBeVisible();
+  await expect(window.getByTestId('mode-comparison')).toContainText(/\d+ ms/);
+  await panel.button('Cancel').click();
   await expect(window.getByTestId('group-commit')).toContainText('The comparison was canceled.');
   await panel.button('Back').click();
   await expect(window.getByTestId('commit-equation')).toBeVisible();

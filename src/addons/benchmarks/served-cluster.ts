@@ -1,15 +1,13 @@
 // Runs three nodes as the service unit in docs/operations/deploying.md does: `node HEAP_FLAGS cli.js serve`. Such nodes have
 // no supervisor and send no status reports, so the benchmark reads their state with INFO.
 import type { ChildProcess } from 'node:child_process';
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import getPort from 'get-port';
 import { HEAP_FLAGS } from '../../../engine/protocol/control/node-arguments.ts';
 import { askRedis } from './ask-redis.ts';
 import type { Certificates } from './certificates.ts';
 import type { Connect } from './connect.ts';
-import { launch, ready, stopAll } from './store-processes.ts';
+import { createStoreDirectory, launch, ready, stopAll } from './store-processes.ts';
 
 export interface ServedCluster {
   /** The client addresses of all nodes. */
@@ -45,7 +43,7 @@ export async function startServedCluster(
   const tlsFlags = certificates
     ? ['--tls-cert', certificates.cert, '--tls-key', certificates.key, '--tls-ca', certificates.ca]
     : [];
-  const directory = await mkdtemp(join(tmpdir(), 'quorumlab-served-'));
+  const directory = await createStoreDirectory('served');
   const nodes = NODE_IDS.map((id) =>
     serve(cli, ['--id', String(id), '--peers', peers, '--data-dir', join(directory, `n${id}`), ...tlsFlags]),
   );

@@ -1,13 +1,22 @@
 // Starts, awaits and stops the processes of the stores that a benchmark measures.
 
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { sleep } from '../../../engine/client/timer.ts';
-import { endWithThisProcess } from '../../cluster/local/process-guard.ts';
+import { endWithThisProcess, removeAfterExit } from '../../cluster/local/process-guard.ts';
 
 const READY_MS = 20_000;
 const POLL_MS = 50;
 const STOP_GRACE_MS = 3_000;
+
+/** Creates a store's data directory. `stopAll` removes it, or else the end of this process. */
+export async function createStoreDirectory(name: string): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), `quorumlab-${name}-`));
+  removeAfterExit(directory);
+  return directory;
+}
 
 export function launch(program: string, flags: readonly string[], options: SpawnOptions = {}): ChildProcess {
   return endWithThisProcess(spawn(program, flags, { stdio: 'ignore', ...options }));

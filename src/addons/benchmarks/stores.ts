@@ -1,9 +1,7 @@
 // Starts and stops the stores that are compared: ours and etcd with three processes, Redis with one, and Redis with two
 // replicas; beside them an older build of ours. All sync every write to disk before they acknowledge it, each in a temporary folder of its own.
 import { execFile } from 'node:child_process';
-import { mkdtemp } from 'node:fs/promises';
 import { connect as connectTcp } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import getPort from 'get-port';
@@ -14,7 +12,7 @@ import { runEtcdLoad } from './etcd-load.ts';
 import type { LoadResult, LoadShape, OnRefused } from './load.ts';
 import { startServedCluster } from './served-cluster.ts';
 import { JSON_LINES, type LoadCodec, RESP, RESP_REPLICATED, runSocketLoad } from './socket-load.ts';
-import { launch, ready, stopAll } from './store-processes.ts';
+import { createStoreDirectory, launch, ready, stopAll } from './store-processes.ts';
 
 export const STORE_NAMES = ['ours', 'ours-json', 'etcd', 'redis-replicated', 'redis'] as const;
 export type StoreName = (typeof STORE_NAMES)[number] | 'before';
@@ -145,7 +143,7 @@ async function startRedis(
   const ports = await Promise.all(Array.from({ length: 1 + replicas }, () => getPort({ host: HOST })));
   const [port = 0] = ports;
   const connect = await connectorFor(certificates);
-  const folder = await mkdtemp(join(tmpdir(), 'quorumlab-redis-'));
+  const folder = await createStoreDirectory('redis');
   const servers = ports.map((own, position) =>
     launch('redis-server', [
       ...redisPortFlags(own, certificates),
@@ -209,7 +207,7 @@ async function startEtcdStore(): Promise<Store | null> {
   const version = await outputOf('etcd', ['--version']);
   if (version === null) return null;
   const ports = await Promise.all(Array.from({ length: 6 }, () => getPort({ host: HOST })));
-  const folder = await mkdtemp(join(tmpdir(), 'quorumlab-etcd-'));
+  const folder = await createStoreDirectory('etcd');
   const names = ['n1', 'n2', 'n3'];
   const client = (position: number): string => `http://${HOST}:${ports[position]}`;
   const peer = (position: number): string => `http://${HOST}:${ports[3 + position]}`;

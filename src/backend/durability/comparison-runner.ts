@@ -4,7 +4,7 @@ import type { CallHandlers, WindowHost } from '../backend.ts';
 
 export class ComparisonRunner {
   readonly handlers: CallHandlers<'durability:start' | 'durability:progress' | 'durability:cancel'> = {
-    'durability:start': () => void this.#start(),
+    'durability:start': () => this.#startAfterCancel(),
     'durability:progress': () => this.#progress,
     'durability:cancel': () => this.cancel(),
   };
@@ -22,7 +22,13 @@ export class ComparisonRunner {
     await this.#running?.ended;
   }
 
-  #start(): void {
+  /** A canceled comparison counts as running until its cluster is gone. */
+  #startAfterCancel(): Promise<undefined> | undefined {
+    if (!this.#running?.controller.signal.aborted) return this.#start();
+    return this.#running.ended.then(() => this.#start());
+  }
+
+  #start(): undefined {
     if (this.#compare === undefined)
       throw new Error('This window cannot start node processes. Run "quorumlab bench durability" instead.');
     if (this.#running !== null) return;

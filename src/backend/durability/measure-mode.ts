@@ -10,10 +10,8 @@ import {
   type ModeResult,
 } from '../../shared/durability-comparison.ts';
 
-const HEALTHY_MS_MAX = 30_000;
-
 export interface ModeOptions {
-  /** Its nodes run. For the mode `each`, they were started with `syncsEachEntry`. */
+  /** Its nodes have caught up with a leader. For the mode `each`, they were started with `syncsEachEntry`. */
   cluster: LocalCluster;
   connect: () => Client;
   signal: AbortSignal;
@@ -31,7 +29,6 @@ interface Acknowledgement {
 export async function measureMode(mode: DurabilityMode, options: ModeOptions): Promise<ModeResult> {
   const { cluster, signal, onStage } = options;
   const prefix = `${mode}:`;
-  await cluster.untilWhole(HEALTHY_MS_MAX);
   await Promise.all(cluster.nodes.map((node) => node.setFaults({ disk: [faultOf(mode)], links: [] })));
   onStage('writing');
   const acknowledgements = await withClient(options, (client) => writeUntilPowerCut(client, prefix, options));

@@ -31,6 +31,8 @@ export interface LocalClusterOptions {
   /** Whether a start of all nodes skips the first election timeout. By default, it does not. */
   electsEarly?: () => boolean;
   listener?: Partial<ManagedNodeListener>;
+  /** Called when `close` has released or deleted the directory. */
+  onClosed?: () => void;
 }
 
 export class LocalCluster {
@@ -277,6 +279,7 @@ export class LocalCluster {
   async close(): Promise<void> {
     await this.kill();
     await this.folder.close();
+    this.#options.onClosed?.();
   }
 
   #wakeWaiting(): void {

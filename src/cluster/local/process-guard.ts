@@ -69,8 +69,8 @@ export function guardGroup(leader: ChildProcess, marker: string): GroupGuard {
 }
 
 /** Removes a directory after this process has ended, on POSIX systems. The second removal covers children that end later. */
-export function removeAfterExit(directory: string): void {
-  startWatchdog('rm -rf -- "$0"; sleep 1; rm -rf -- "$0"', [directory]);
+export function removeAfterExit(directory: string): ProcessGuard {
+  return { release: startWatchdog('rm -rf -- "$0"; sleep 1; rm -rf -- "$0"', [directory]).cancel };
 }
 
 /** Returns false if the signal could not be sent, usually because the process has exited. */

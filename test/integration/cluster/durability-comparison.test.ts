@@ -26,6 +26,7 @@ test.each(['each', 'group', 'none'])('the mode %s reports exactly the missing ke
     const set = client.set.bind(client);
     return Object.assign(client, { set: (key, value) => set(key, value).then(() => acknowledged.push(key)) });
   };
+  await cluster.untilWhole(DEADLINE_MS);
   const result = await measureMode(mode, {
     cluster,
     connect,
@@ -64,4 +65,11 @@ test('a canceled comparison leaves no process and no file', async () => {
   await expect(compareModes(launcher, controller.signal, onProgress)).rejects.toThrow();
   expect([directories.length, exits]).toEqual([6, 6]);
   expect(directories.filter(existsSync)).toEqual([]);
+});
+
+test('a comparison fails if its nodes make no progress', async () => {
+  const onProgress = () => {};
+  // No node applies an entry within 1 ms of the load's start, because each fsync takes 10 ms longer.
+  const comparison = compareModes(await createLauncher(), new AbortController().signal, onProgress, 1);
+  await expect(comparison).rejects.toThrow('the nodes made no progress for 0.001 s');
 });

@@ -16,6 +16,7 @@ import {
   DURABILITY_MODE_IDS,
   DURABILITY_MODES,
   type ModeResult,
+  resultCells,
 } from '../../../shared/durability-comparison.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import { findEtcd } from '../../etcd/find-etcd.ts';
@@ -279,6 +280,10 @@ function measureDurability(entry: string): Promise<ModeResult[]> {
   return compareModes(launcher, new AbortController().signal, ({ results, stage }) => {
     const mode = DURABILITY_MODE_IDS[results.length];
     if (mode !== undefined && stage === 'writing') remark(`${DURABILITY_MODES[mode]} …`);
+    const finished = results.at(-1);
+    if (finished === undefined || stage !== 'starting') return;
+    const [rate, latency, loss] = resultCells(finished);
+    remark(`  ${rate} writes/s, p99 ${latency}, ${loss} acknowledged writes lost`);
   }).catch((error: Error) => {
     throw new UnavailableError(`bench durability: ${error.message}`);
   });

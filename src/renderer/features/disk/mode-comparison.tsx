@@ -1,4 +1,5 @@
 // Runs the comparison of durability modes, and shows its table. The backend keeps the results.
+import { useLayoutEffect } from 'react';
 import {
   COMPARISON_COLUMNS,
   COMPARISON_METHOD,
@@ -25,15 +26,42 @@ function useErrorReport(): (error: Error) => void {
   return ({ message }) => notify('Could not compare the modes', message);
 }
 
+let mountedTables = 0;
+
+/** Waits for the current render, because a change of layout, such as Present, replaces the table with a new one. */
+function cancelUnlessShown(cancel: () => Promise<unknown>): void {
+  setTimeout(() => {
+    // Without a connection, there is no comparison to cancel or no way to do so.
+    if (mountedTables === 0) cancel().catch(() => {});
+  });
+}
+
+/** Cancels the comparison when the user leaves its table or the page. */
+function useCancelOnLeave(): void {
+  const { cancelComparison } = useActions();
+  useLayoutEffect(() => {
+    const cancel = (): void => void cancelComparison().catch(() => {});
+    mountedTables += 1;
+    window.addEventListener('pagehide', cancel);
+    return () => {
+      mountedTables -= 1;
+      window.removeEventListener('pagehide', cancel);
+      cancelUnlessShown(cancelComparison);
+    };
+  }, [cancelComparison]);
+}
+
 /** Opens the table, and starts a comparison unless the last one is complete. */
 export function CompareModesButton() {
   const store = useStoreOf(DISK_STATE);
-  const { startComparison, comparisonProgress } = useActions();
+  const { startComparison, comparisonProgress, cancelComparison } = useActions();
   const report = useErrorReport();
   const open = async (): Promise<void> => {
     const { results } = await comparisonProgress();
     if (results.length < DURABILITY_MODE_IDS.length) await startComparison();
     store.setState({ isComparingModes: true });
+    // The user may have left while the comparison was starting.
+    cancelUnlessShown(cancelComparison);
   };
   return (
     <Button
@@ -50,6 +78,7 @@ export function ModeComparison() {
   const { startComparison, comparisonProgress, cancelComparison } = useActions();
   const { value: progress, error } = usePolled(comparisonProgress);
   const report = useErrorReport();
+  useCancelOnLeave();
   const { results = [], stage = null, failure = error } = progress ?? {};
   const fastest = Math.max(...results.map(({ writesPerSecond }) => writesPerSecond));
   return (

@@ -21,6 +21,9 @@ test('one comparison runs at a time, and a canceled one keeps its finished modes
   });
   handlers['durability:start']();
   expect(starts).toBe(2);
+  void handlers['durability:cancel']();
+  await handlers['durability:start']();
+  expect([starts, handlers['durability:progress']().stage]).toEqual([3, 'writing']);
 });
 
 test('a host without node processes names the command to use', () => {
