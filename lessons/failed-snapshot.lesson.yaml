@@ -5,7 +5,7 @@ nodes: 1
 isolated: true
 earlier-checksums: ["58cb9915", "0cd9cb76"]
 steps:
-  - show: disk
+  - show: snapshots
     say: >-
       This cluster has one node, so only its own files can restore its keys. It is about to store color = red and write
       a snapshot of all keys.

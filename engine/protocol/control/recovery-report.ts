@@ -53,8 +53,10 @@ export interface LoadTimes {
 
 /** The time that a start took to rebuild the state from its own files. It includes no wait for a leader. */
 export interface RecoveryTimes extends LoadTimes {
-  /** The number of entries after the snapshot that the files mark as committed. Later ones wait for a leader. */
+  /** The number of applied entries after the snapshot that the files mark as committed. Later ones wait for a leader. */
   replayedEntries: number;
+  /** The number of such entries that were not applied, because a snapshot from the leader ended the replay. */
+  skippedEntries?: number;
   replayMs: number;
 }
 

@@ -39,9 +39,10 @@ export class RecoveryTracker {
   /** The first entry of the current message that the log did not have. */
   #firstMissing: Entry | undefined;
 
-  /** Null if the start is not timed, or if a snapshot from the leader has interrupted the replay. */
-  #times: RecoveryTimes | null;
-  #isReplaying: boolean;
+  /** Null if the start is not timed. */
+  readonly #times: RecoveryTimes | null;
+  /** The number of entries that the replay has yet to apply. */
+  #remainingEntries: number;
 
   constructor({ raft, recovered, clock, loadTimes }: RecoveryTrackerParts) {
     this.#raft = raft;
@@ -49,9 +50,8 @@ export class RecoveryTracker {
     this.#steps = listRecoverySteps(recovered);
     this.#recoveredIndex = raft.log.lastIndex;
     this.#recoveredCommitIndex = raft.commitIndex;
-    const replayedEntries = raft.commitIndex - recovered.lastIncludedIndex;
-    this.#times = loadTimes ? { ...loadTimes, replayedEntries, replayMs: 0 } : null;
-    this.#isReplaying = replayedEntries > 0;
+    this.#remainingEntries = raft.commitIndex - recovered.lastIncludedIndex;
+    this.#times = loadTimes ? { ...loadTimes, replayedEntries: 0, replayMs: 0 } : null;
   }
 
   /** Returns undefined after a first start, which recovers nothing. */
@@ -59,15 +59,17 @@ export class RecoveryTracker {
     if (this.#steps[0]?.kind === 'startEmpty') return undefined;
     // A single voter is elected without receiving a message.
     this.#checkElected();
-    const times = this.#isReplaying ? null : this.#times;
+    const times = this.#remainingEntries > 0 ? null : this.#times;
     return { steps: this.#steps, ...(times && { times }), catchUp: { ...this.#catchUp } };
   }
 
   /** Adds the time since `startedAt`, in which entries were applied, to the replay. */
   afterApply(startedAt: number): void {
-    if (!this.#isReplaying || this.#times === null) return;
+    if (this.#remainingEntries === 0 || this.#times === null) return;
     this.#times.replayMs += this.#now() - startedAt;
-    this.#isReplaying = this.#raft.lastApplied < this.#recoveredCommitIndex;
+    const remainingEntries = Math.max(0, this.#recoveredCommitIndex - this.#raft.lastApplied);
+    this.#times.replayedEntries += this.#remainingEntries - remainingEntries;
+    this.#remainingEntries = remainingEntries;
   }
 
   beforeStep(message: Message): void {
@@ -105,7 +107,9 @@ export class RecoveryTracker {
   }
 
   snapshotInstalled(index: number, source: NodeId): void {
-    if (this.#isReplaying) this.#times = null;
+    if (this.#times !== null && this.#remainingEntries > 0)
+      this.#times.skippedEntries = this.#remainingEntries;
+    this.#remainingEntries = 0;
     if (this.#isDone) return;
     this.#catchUp.snapshotIndex = index;
     this.#catchUp.entries = null;

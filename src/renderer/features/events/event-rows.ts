@@ -73,7 +73,7 @@ export function rowsOf(
     const found = wanted === '' ? events : events.filter((row) => textOf(row).includes(wanted));
     if (episode.kind === 'other' && events.length === 1) return found.map(standalone);
     const headline: EpisodeRow['headline'] = hasOnlySnapshots(episode)
-      ? { text: `${count(episode.items.length)} snapshots taken`, tone: 'plain' }
+      ? { text: `Snapshot taken (${count(episode.items.length)} in this log)`, tone: 'plain' }
       : headlineOf(episode);
     const isFound = headline.text.toLowerCase().includes(wanted);
     if (found.length === 0 && !isFound) return [];

@@ -46,7 +46,10 @@ export function totalMsOf({ snapshotMs, logMs, replayMs }: RecoveryTimes): numbe
 /** `loaded the snapshot and replayed 4,412 entries in 80 ms` */
 export function describeTimes(steps: readonly RecoveryStep[], times: RecoveryTimes): string {
   const loaded = steps.some(({ kind }) => kind === 'loadSnapshot') ? 'loaded the snapshot and ' : '';
-  return `${loaded}replayed ${entryCount(times.replayedEntries)} in ${milliseconds(totalMsOf(times))}`;
+  const { replayedEntries, skippedEntries = 0 } = times;
+  const part = skippedEntries > 0 ? `${count(replayedEntries)} of ` : '';
+  const entries = `${part}${entryCount(replayedEntries + skippedEntries)}`;
+  return `${loaded}replayed ${entries} in ${milliseconds(totalMsOf(times))}`;
 }
 
 export function describeTimeParts({ snapshotMs, logMs, replayMs }: RecoveryTimes): string {

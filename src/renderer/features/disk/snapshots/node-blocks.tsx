@@ -13,8 +13,9 @@ export const REASONS = {
 
 export function NodeBlocks({
   status,
+  isDown,
   transfer,
-}: { status: NodeStatus } & Pick<CatchUp, 'transfer'>): ReactNode {
+}: { status: NodeStatus; isDown: boolean } & Pick<CatchUp, 'transfer'>): ReactNode {
   const [newest, older] = status.disk.snapshots;
   const parts = logPartsOf(status);
   const covered = (['stored', 'retained'] as const).filter((name) => entriesIn(parts[name]) > 0);
@@ -38,7 +39,7 @@ export function NodeBlocks({
       <Cell column="covered" label="Log up to the snapshot">
         {covered.length === 0 && <span className="snapshots-empty">{newest ? 'deleted' : 'none'}</span>}
         {covered.map((name) => (
-          <Covered key={name} name={name} part={parts[name]} />
+          <Covered key={name} name={name} part={parts[name]} isDown={isDown} />
         ))}
       </Cell>
       <Cell column="tail" label="Log after the snapshot">
@@ -73,14 +74,22 @@ function Snapshot(props: { snapshot: DiskSnapshot | undefined; writtenBytes?: nu
   return <Block part="snapshot" heading={`up to ${count(snapshot.index)}`} detail={detail} />;
 }
 
-function Covered({ name, part }: { name: keyof typeof REASONS; part: LogPart }): ReactNode {
+function Covered({
+  name,
+  part,
+  isDown,
+}: {
+  name: keyof typeof REASONS;
+  part: LogPart;
+  isDown: boolean;
+}): ReactNode {
   const size = part.bytes === null ? '' : `${bytes(part.bytes)} `;
   return (
     <Block
       part={name}
-      title={`${rangeOf(part)}. ${REASONS[name]}`}
+      title={isDown ? rangeOf(part) : `${rangeOf(part)}. ${REASONS[name]}`}
       heading={entryCount(entriesIn(part))}
-      detail={name === 'stored' ? 'only in files' : `${size}in memory`}
+      detail={name === 'stored' || isDown ? 'only in files' : `${size}in memory`}
     />
   );
 }

@@ -61,7 +61,7 @@ export function SnapshotRow({ node, nodeIds, recoveryMsMax }: SnapshotRowProps):
           No report of its files
         </p>
       ) : (
-        <NodeBlocks status={status} transfer={catchUp?.transfer} />
+        <NodeBlocks status={status} isDown={isDown(node)} transfer={catchUp?.transfer} />
       )}
       <NodeButton node={node} />
       <p className="snapshots-note">

@@ -18,7 +18,7 @@ test('the snapshots of all nodes share one row, which expands and can be searche
   );
   const rows = (search: string, ...open: number[]) =>
     rowsOf(episodes, { hidden: [], search, unfolded: new Set(open) });
-  expect(rows('')).toMatchObject([{ headline: { text: '4 snapshots taken' } }]);
+  expect(rows('')).toMatchObject([{ headline: { text: 'Snapshot taken (4 in this log)' } }]);
   expect(rows('', 0)).toHaveLength(5);
   expect(rows('n2')).toMatchObject([{ item: { id: 1 } }]);
 });
