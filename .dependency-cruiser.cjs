@@ -182,7 +182,7 @@ const ORDERS = {
   ],
   'src/cluster': [['engines.ts'], ['local', 'sentinel', 'failover'], ['attach']],
   'src/backend': [
-    ['backend.ts', 'app-paths.ts', 'read-lines.ts', 'state-marker.ts'],
+    ['backend.ts', 'app-paths.ts', 'program-files.ts', 'read-lines.ts', 'state-marker.ts'],
     ['faults', 'disk', 'durability'],
     ['cluster', 'web'],
     ['clients', 'console'],

@@ -1,4 +1,4 @@
-// Files, folders and flags that the desktop app and the browser host have in common.
+// Folders and flags that the desktop app and the browser host have in common.
 
 import { join, resolve } from 'node:path';
 import envPaths from 'env-paths';
@@ -6,17 +6,6 @@ import type { ClusterEngine } from '../../engine/protocol/control/engine-profile
 import { CLUSTER_ENGINES } from '../cluster/engines.ts';
 import { findAnyClusterIn, findClusterIn, panelFolder } from '../cluster/local/cluster-folder.ts';
 import { UsageError } from '../shared/usage-error.ts';
-
-/** Paths of the built files. `entryDir` is the folder of the program that is running, out/main. */
-export function programFiles(entryDir: string) {
-  return {
-    nodeEntry: join(entryDir, 'engine-node.js'),
-    searchEntry: join(entryDir, 'search.js'),
-    preload: join(entryDir, '../preload/index.cjs'),
-    rendererDir: join(entryDir, '../renderer'),
-    lessonsDir: join(entryDir, '../../lessons'),
-  };
-}
 
 /** The platform's folder for application data. */
 function usualDataDir(): string {

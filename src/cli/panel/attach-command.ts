@@ -6,7 +6,7 @@ import { isTlsAddress } from '../../../engine/client/tls/tls-options.ts';
 import type { NodeView } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { followedLeader } from '../../analysis/model/membership.ts';
-import { programFiles } from '../../backend/app-paths.ts';
+import { programFiles } from '../../backend/program-files.ts';
 import { failuresOf } from '../../cluster/attach/attach-error.ts';
 import { engineAt } from '../../cluster/engines.ts';
 import type { AttachRequest } from '../../shared/contract.ts';

@@ -1,6 +1,6 @@
 // panel: the window and a cluster of its own, for a browser. The code for it is loaded only when the command is used.
 import { type Command, Option } from 'commander';
-import { programFiles } from '../../backend/app-paths.ts';
+import { programFiles } from '../../backend/program-files.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { directoryPath, integer } from '../common/client-options.ts';
 import { engineOption } from '../common/engine-option.ts';

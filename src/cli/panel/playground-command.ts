@@ -1,6 +1,6 @@
 // playground: writes the app as one HTML file. The code for it is loaded only when the command is used.
 import type { Command } from 'commander';
-import { programFiles } from '../../backend/app-paths.ts';
+import { programFiles } from '../../backend/program-files.ts';
 import { PLAYGROUND_DATA_TAG } from '../../shared/playground-page.ts';
 import { ListOption } from '../common/repeated-options.ts';
 import { requireOwnOutput } from '../recordings/write-output.ts';

@@ -1,7 +1,7 @@
 // lesson: runs a lesson without a window. The code for it is loaded only when the command is used.
 import type { Command } from 'commander';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
-import { programFiles } from '../../backend/app-paths.ts';
+import { programFiles } from '../../backend/program-files.ts';
 import { integer } from '../common/client-options.ts';
 import { engineOption } from '../common/engine-option.ts';
 import { ListOption } from '../common/repeated-options.ts';

@@ -4,12 +4,13 @@
 import { resolve } from 'node:path';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { secretsOf } from '../../../engine/protocol/control/secrets.ts';
-import { clusterDirIn, defaultDataDir, type programFiles, wantedPorts } from '../../backend/app-paths.ts';
+import { clusterDirIn, defaultDataDir, wantedPorts } from '../../backend/app-paths.ts';
 import { createAttachedHost } from '../../backend/attached-backend.ts';
 import { createLocalAutoplay } from '../../backend/autoplay/local-autoplay.ts';
 import type { WindowHost } from '../../backend/backend.ts';
 import { BROWSER_PROGRAM, createBrowserHost } from '../../backend/browser-backend.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
+import type { programFiles } from '../../backend/program-files.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import type { AttachRequest } from '../../shared/contract.ts';

@@ -1,7 +1,7 @@
 // The commands `recording html`, `recording svg`, `recording open` and `check`, which need no cluster. Their code is loaded
 // only when a command is used.
 import { type Command, InvalidArgumentError } from 'commander';
-import { programFiles } from '../../backend/app-paths.ts';
+import { programFiles } from '../../backend/program-files.ts';
 import { integer } from '../common/client-options.ts';
 import { addCheck } from './check-command.ts';
 

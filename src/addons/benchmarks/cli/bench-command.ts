@@ -11,6 +11,7 @@ import { integer } from '../../../cli/common/client-options.ts';
 import { CliExitCode, UnavailableError } from '../../../cli/common/exit-code.ts';
 import { findNodeEntry } from '../../../cli/common/node-entry.ts';
 import { printJson, remark } from '../../../cli/common/terminal.ts';
+import { engineNamed } from '../../../cluster/engines.ts';
 import { createChildProcessLauncher } from '../../../cluster/local/child-process-launcher.ts';
 import {
   DURABILITY_MODE_IDS,
@@ -19,7 +20,6 @@ import {
   resultCells,
 } from '../../../shared/durability-comparison.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
-import { findEtcd } from '../../etcd/find-etcd.ts';
 import { compare, SHAPES } from '../comparison.ts';
 import { type FailoverOptions, measureFailovers } from '../failover.ts';
 import { measureLab } from '../lab.ts';
@@ -290,13 +290,13 @@ function measureDurability(entry: string): Promise<ModeResult[]> {
 }
 
 async function isEtcdInstalled(): Promise<boolean> {
-  return findEtcd().then(
-    () => true,
-    (error: Error) => {
-      remark(`skipping etcd: ${error.message}`);
-      return false;
-    },
-  );
+  try {
+    await engineNamed('etcd').checkInstalled();
+    return true;
+  } catch (error) {
+    remark(`skipping etcd: ${(error as Error).message}`);
+    return false;
+  }
 }
 
 async function measureFailover(

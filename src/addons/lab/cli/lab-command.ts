@@ -1,6 +1,6 @@
 // lab: records and checks a user's own Raft. The code that runs it is loaded only when the command is used.
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { programFiles } from '../../../backend/app-paths.ts';
+import { programFiles } from '../../../backend/program-files.ts';
 import { integer } from '../../../cli/common/client-options.ts';
 import { ListOption } from '../../../cli/common/repeated-options.ts';
 import { UsageError } from '../../../shared/usage-error.ts';

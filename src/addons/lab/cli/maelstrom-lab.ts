@@ -1,7 +1,7 @@
 // Runs `quorumlab lab` for Maelstrom nodes, with or without the window, and reports the verdict.
 import { randomInt } from 'node:crypto';
 import { counted } from '../../../analysis/model/counted.ts';
-import type { programFiles } from '../../../backend/app-paths.ts';
+import type { programFiles } from '../../../backend/program-files.ts';
 import { CliExitCode } from '../../../cli/common/exit-code.ts';
 import { whenAskedToStop, whenNpmEnds } from '../../../cli/common/stop-signals.ts';
 import { printJson, printLine, remark, showProgress } from '../../../cli/common/terminal.ts';

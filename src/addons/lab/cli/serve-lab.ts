@@ -1,7 +1,7 @@
 // Runs a user's Maelstrom programs with the window open on them.
 
 import { VERSION } from '../../../../engine/protocol/control/version.ts';
-import type { programFiles } from '../../../backend/app-paths.ts';
+import type { programFiles } from '../../../backend/program-files.ts';
 import { type PanelServer, startPanelServer } from '../../../backend/web/panel-server.ts';
 import { UnavailableError } from '../../../cli/common/exit-code.ts';
 import { openBrowser } from '../../../cli/common/open-browser.ts';

@@ -1,6 +1,7 @@
 // The strips and the top bar's switch for the programs of `quorumlab lab`, whose timers cannot be stopped.
 import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
 import { Hint } from '../../../renderer/components/hint.tsx';
+import { OutcomeStrip } from '../../../renderer/components/outcome-strip.tsx';
 import { useActions, useMode, useView } from '../../../renderer/hooks/panel-context.tsx';
 
 export const PARTS = { HeadStrip, TimeControl: HoldControl };
@@ -13,7 +14,7 @@ function HeadStrip() {
 function LabStrip() {
   const command = useMode().addon?.nodeCommand;
   return (
-    <div className="experiment step-outcome" data-testid="lab-strip">
+    <OutcomeStrip data-testid="lab-strip">
       <div className="experiment-words">
         <div className="truncate font-semibold" title={command}>
           Each node runs <code>{command}</code>
@@ -22,13 +23,13 @@ function LabStrip() {
           State is inferred from messages. The timers cannot be stopped. Click a link to hold a message.
         </p>
       </div>
-    </div>
+    </OutcomeStrip>
   );
 }
 
 function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) {
   return (
-    <div className="experiment step-outcome" data-testid="step-outcome">
+    <OutcomeStrip data-testid="step-outcome">
       <div role="status" className="experiment-words">
         <p className="font-semibold">The programs' timers cannot be stopped.</p>
         <p className="text-dim">
@@ -37,7 +38,7 @@ function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) {
             : 'Only the selected messages are held. The others flow, so a held message arrives late.'}
         </p>
       </div>
-    </div>
+    </OutcomeStrip>
   );
 }
 

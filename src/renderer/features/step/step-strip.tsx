@@ -7,6 +7,7 @@ import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { MenuButton } from '../../components/menu.tsx';
+import { OutcomeStrip } from '../../components/outcome-strip.tsx';
 import { useActionMenu } from '../../components/use-action-menu.tsx';
 import { useView } from '../../hooks/panel-context.tsx';
 import { useLayout } from '../../hooks/use-layout.ts';
@@ -45,7 +46,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
       {headline?.kind === 'violation' || (hidesHeadline && violations.length > 0) ? (
         <ViolationStrip violations={violations}>{details}</ViolationStrip>
       ) : (
-        <div className="experiment step-outcome" data-testid="step-outcome" data-kind={headline?.kind}>
+        <OutcomeStrip data-testid="step-outcome" data-kind={headline?.kind}>
           <div role="status" className="experiment-words">
             {headline === null ? (
               <>
@@ -79,7 +80,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
               </MenuButton>
             ) : null}
           </div>
-        </div>
+        </OutcomeStrip>
       )}
       {opened === 'violations' ? <ViolationList violations={violations} onClose={close} /> : null}
       {opened === 'outcomes' ? (
