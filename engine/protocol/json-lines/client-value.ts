@@ -1,9 +1,10 @@
 // Turns a client's keys and values into members of a request, and those of replies and events back: bytes travel as
 // base64, and JSON numbers keep all their digits.
 import { bytesFromByteString, readByteString } from '../bytes/byte-string.ts';
+import { DECIMAL_MARK } from '../bytes/json-decimal.ts';
 import { JsonText } from '../bytes/json-text.ts';
 import { bytesOfBase64 } from '../operations/json-value.ts';
-import { type ExactJson, isExactNumber, parseExactJson, stringifyExactJson } from './exact-json.ts';
+import { type ExactJson, exactDigits, parseExactJson, stringifyExactJson } from './exact-json.ts';
 import type { JsonValue } from './line.ts';
 
 type Fields = Record<string, unknown>;
@@ -44,9 +45,8 @@ const JSON_KINDS = ['Object', 'Array', 'Null'];
 export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 'base64' | 'json' } {
   const bytes = typeof value === 'string' ? bytesIfUnwieldy(value) : asBytes(value);
   if (bytes !== null) return { value: base64(bytes), encoding: 'base64' };
-  if (isExactNumber(value) || value instanceof JsonText) {
-    return { value: String(value), encoding: 'json' };
-  }
+  const text = value instanceof JsonText ? String(value) : exactDigits(value);
+  if (text !== null) return { value: text, encoding: 'json' };
   if (typeof value === 'object' && value !== null && checkFields(value).hasExactNumber)
     return { value: stringifyExactJson(value), encoding: 'json' };
   return { value: value as JsonValue };
@@ -56,7 +56,7 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
 function checkFields(value: object): { hasExactNumber: boolean } {
   let hasExactNumber = false;
   JSON.stringify(value, (name: string, field: unknown) => {
-    if (!isExactNumber(field)) return refuseHollow(name, field);
+    if (exactDigits(field) === null) return refuseHollow(name, field);
     hasExactNumber = true;
     return null;
   });
@@ -67,6 +67,10 @@ function checkFields(value: object): { hasExactNumber: boolean } {
 function refuseHollow(member: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value))
     throw new TypeError(`field "${member}" of the value is ${value}, which JSON cannot represent`);
+  if (value === DECIMAL_MARK)
+    throw new TypeError(
+      'the value contains a copy of a JsonDecimal whose fields were changed; replace it with a number or a new JsonDecimal',
+    );
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (typeof value !== 'object' || (JSON_KINDS.includes(kind) && !(value instanceof JsonText))) return value;
   if (member === '') throw new TypeError(`a ${kind} cannot be stored as JSON; convert it first`);

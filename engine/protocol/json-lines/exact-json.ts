@@ -1,5 +1,5 @@
 // Converts between JSON text and values without changing any number, as JSON.parse and JSON.stringify would.
-import { JsonDecimal } from '../bytes/json-decimal.ts';
+import { isDecimalOrCopy, JsonDecimal } from '../bytes/json-decimal.ts';
 import { isSameNumber, parseKeepingNumbers } from '../bytes/json-number.ts';
 import { hasRiskyNumber } from '../operations/json-value.ts';
 
@@ -37,22 +37,24 @@ export function parseExactJson(json: string): ExactJson {
   return root.tree as ExactJson;
 }
 
-/** Returns whether JSON.stringify would reject or round the number. */
-export function isExactNumber(value: unknown): value is bigint | JsonDecimal {
-  return typeof value === 'bigint' || value instanceof JsonDecimal;
+/** Returns the digits of a number that JSON.stringify would reject or change, or null for any other value. */
+export function exactDigits(value: unknown): string | null {
+  if (typeof value === 'bigint') return String(value);
+  return isDecimalOrCopy(value) ? value.text : null;
 }
 
 /** Like JSON.stringify, but writes a bigint or a JsonDecimal as a number with all its digits. */
 export function stringifyExactJson(value: object): string {
-  const numbers: (bigint | JsonDecimal)[] = [];
+  const numbers: string[] = [];
   // The two texts differ exactly where such a number belongs, so no placeholder can collide with the data.
   const withZeros = JSON.stringify(value, (_name: string, field: unknown) => {
-    if (!isExactNumber(field)) return field;
-    numbers.push(field);
+    const digits = exactDigits(field);
+    if (digits === null) return field;
+    numbers.push(digits);
     return 0;
   });
   const withOnes = JSON.stringify(value, (_name: string, field: unknown) =>
-    isExactNumber(field) ? 1 : field,
+    exactDigits(field) === null ? field : 1,
   );
   let next = 0;
   return withZeros.replace(/0/g, (zero: string, at: number) =>

@@ -1,8 +1,10 @@
 // Two clients read, change, compare and write JSON, against a model with exact decimals.
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { valueFields } from '../../../engine/protocol/json-lines/client-value.ts';
 import { asyncProperty } from '../../support/property.ts';
 import { type InProcessCluster, startCluster } from '../node/in-process-cluster.ts';
 
@@ -76,6 +78,39 @@ const SHAPES = [
   (a, b) => `{"s":"\\u00e9 1.0","1":{"__proto__":${b}},"b":7,"b":${a},"n":0.0}`,
 ];
 
+/** Copies every object, at any depth, with `copyFields`. */
+function deepCopy(value, copyFields) {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((each) => deepCopy(each, copyFields));
+  const copy = copyFields(value);
+  for (const name of Object.keys(copy)) copy[name] = deepCopy(copy[name], copyFields);
+  return copy;
+}
+
+const COPIES = {
+  none: (value) => value,
+  spread: (value) => deepCopy(value, (object) => ({ ...object })),
+  entries: (value) => deepCopy(value, (object) => Object.fromEntries(Object.entries(object))),
+  assign: (value) => deepCopy(value, (object) => Object.assign(Object.create(null), object)),
+  'for in': (value) =>
+    deepCopy(value, (object) => {
+      const copy = Object.create(null);
+      for (const name in object) copy[name] = object[name];
+      return copy;
+    }),
+  descriptors: (value) =>
+    deepCopy(value, (object) =>
+      Object.create(Object.getPrototypeOf(object), Object.getOwnPropertyDescriptors(object)),
+    ),
+  structuredClone: (value) => {
+    const clone = structuredClone(value);
+    // It drops the digits of a JsonDecimal, so the client must reject exactly the clones that had one.
+    if (!inspect(value, { depth: null }).includes('JsonDecimal')) return clone;
+    expect(() => valueFields(clone)).toThrow(/a Number/);
+    return value;
+  },
+};
+
 const history = fc
   .tuple(fc.constantFrom(...GROUPS), fc.constantFrom([0], [1], [2, 3]))
   .chain(([group, shapes]) => {
@@ -98,9 +133,10 @@ const history = fc
       'bulkSet',
       'txn',
     );
+    const copying = fc.constantFrom(...Object.keys(COPIES));
     return fc.tuple(
       text,
-      fc.array(fc.record({ who: fc.nat(1), action, text }), { minLength: 12, maxLength: 20 }),
+      fc.array(fc.record({ who: fc.nat(1), action, text, copying }), { minLength: 12, maxLength: 20 }),
     );
   });
 
@@ -116,7 +152,7 @@ const WRITES = {
   txn: (client, value) => client.txn({ success: [{ command: 'set', key: 'k', value }] }),
 };
 
-test('a value that was read matches exactly while it is equal, and is written back with the same numbers', async () => {
+test('a copy of a value that was read matches exactly while it is equal, and is written back with the same numbers', async () => {
   const outcomes = new Set();
   await asyncProperty(
     history,
@@ -125,8 +161,9 @@ test('a value that was read matches exactly while it is equal, and is written ba
       await observer.set('k', new JsonText(first));
       const held = [];
       for (const client of clients) held.push({ value: (await client.get('k')).value, text: first });
-      for (const { who, action, text } of steps) {
-        const [client, read] = [clients[who], held[who]];
+      for (const { who, action, text, copying } of steps) {
+        const client = clients[who];
+        const read = { ...held[who], value: COPIES[copying](held[who].value) };
         const isEqual = modelOf(read.text) === modelOf(stored);
         const copy = changed(read);
         if (action === 'write') {

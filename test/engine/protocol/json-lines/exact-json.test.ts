@@ -50,6 +50,22 @@ test('rejects a JsonDecimal that is not a number, or whose digits structuredClon
   );
 });
 
+test.each([
+  ['another field', (decimal) => ({ ...decimal, currency: 'EUR' })],
+  ['a text that is not a number', (decimal) => ({ ...decimal, text: '1,"a":2' })],
+  ['no text', ({ text, ...rest }) => rest],
+  ['renamed fields', (decimal) => Object.fromEntries(Object.values(decimal).entries())],
+])('rejects a copy of a JsonDecimal with %s', (_name, change) => {
+  const copy = change(read('1e-400'));
+  for (const value of [copy, { a: [copy] }])
+    expect(() => valueFields(value)).toThrow('copy of a JsonDecimal');
+});
+
+test('writes an object that only resembles a JsonDecimal as an object', () => {
+  const value = { text: '0.1', mark: 'Symbol(quorumlab.JsonDecimal)' };
+  expect(valueFields(value)).toEqual({ value });
+});
+
 test('reads an integer that is nested deeper than the stack', () => {
   let value = read(`${'['.repeat(50_000)}9007199254740993${']'.repeat(50_000)}`);
   while (Array.isArray(value)) value = value[0] ?? null;
