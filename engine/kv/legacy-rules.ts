@@ -1,7 +1,6 @@
 // The rules by which release d06619e applied entries, where they differ from the current rules. They define the meaning
 // of stored entries and must never change. [K12]
 import { ValueKind } from '../protocol/operations/command.ts';
-import { equals } from './equality.ts';
 import type { OperationLimits } from './operation-limits.ts';
 import { compareBytes } from './records/sorted-tree.ts';
 import { relates, type ValueComparison } from './transaction.ts';
@@ -13,9 +12,9 @@ export const LEGACY_LIMITS: OperationLimits = {
 };
 
 /** Equality compares bytes and kind. Order is numeric only if both values are JSON numbers. */
-export const legacyValueHolds: ValueComparison = (store, record, { relation, value }) => {
-  if (relation === '=') return equals(store, record, value);
-  if (relation === '!=') return !equals(store, record, value);
+export const legacyValueHolds: ValueComparison = (comparisons, record, { key, relation, value }) => {
+  if (relation === '=') return comparisons.equals(key, record, value);
+  if (relation === '!=') return !comparisons.equals(key, record, value);
   if (record === undefined || value === null) return false;
   const areJson = record.kind === ValueKind.json && value.kind === ValueKind.json;
   const order = areJson ? numericOrder(record.value, value.value) : null;

@@ -15,7 +15,7 @@ import type {
 import { ValueKind } from '../protocol/operations/command.ts';
 import { addDecimals, isDecimal } from './decimal.ts';
 import { addFractions, isFraction } from './decimal-fraction.ts';
-import { equals } from './equality.ts';
+import { Comparisons } from './equality.ts';
 import { executeRead, storedOf } from './read-operations.ts';
 import type { KeyStore } from './records/key-store.ts';
 
@@ -40,8 +40,13 @@ function tooLong({ limits }: KeyStore): FailedResult {
   return { type: 'failed', code: 'INVALID_ARGUMENT', message, reason: 'tooLong' };
 }
 
-/** Applies one operation of the entry at `index`. */
-export function execute(store: KeyStore, index: number, operation: Operation): OperationResult {
+/** Applies one operation of the entry at `index`. The operations of a transaction share its `comparisons`. */
+export function execute(
+  store: KeyStore,
+  index: number,
+  operation: Operation,
+  comparisons?: Comparisons,
+): OperationResult {
   switch (operation.type) {
     case 'set':
       store.put(operation.key, operation, index);
@@ -57,7 +62,7 @@ export function execute(store: KeyStore, index: number, operation: Operation): O
     case 'incr':
       return increment(store, index, operation);
     case 'cas':
-      return compareAndSet(store, index, operation);
+      return compareAndSet(store, index, operation, comparisons);
     case 'setWith':
       return setWith(store, index, operation);
     case 'bulkSetWith':
@@ -195,10 +200,15 @@ function incrementFraction(store: KeyStore, index: number, { key, by }: Of<'incr
   return { type: 'incrbyfloat', value, revision: index };
 }
 
-function compareAndSet(store: KeyStore, index: number, operation: Of<'cas'>): OperationResult {
+function compareAndSet(
+  store: KeyStore,
+  index: number,
+  operation: Of<'cas'>,
+  comparisons: Comparisons = new Comparisons(store, { isTransaction: false }),
+): OperationResult {
   const { key, expected, value, kind } = operation;
   const before = store.find(key);
-  if (!equals(store, before, expected)) {
+  if (!comparisons.equals(key, before, expected)) {
     return { type: 'cas', swapped: false, current: storedOf(before), revision: before?.revision ?? 0 };
   }
   const newJson = before?.kind === ValueKind.json ? expected?.newJson : undefined;

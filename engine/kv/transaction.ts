@@ -13,7 +13,7 @@ import type {
 } from '../protocol/operations/command.ts';
 import { ValueKind } from '../protocol/operations/command.ts';
 import { quoted } from '../protocol/operations/command-text.ts';
-import { equals } from './equality.ts';
+import { Comparisons } from './equality.ts';
 import { execute } from './operations.ts';
 import { executeRead } from './read-operations.ts';
 import type { KeyRecord } from './records/key-record.ts';
@@ -27,7 +27,7 @@ export type TransactionResult =
 
 /** Returns whether a condition on a value holds for the stored record. */
 export type ValueComparison = (
-  store: KeyStore,
+  comparisons: Comparisons,
   record: KeyRecord | undefined,
   guard: Extract<Guard, { type: 'value' }>,
 ) => boolean;
@@ -111,9 +111,10 @@ export function executeTransaction(
   compareValue: ValueComparison = valueHolds,
 ): TransactionResult {
   const results = new Results(store);
+  const comparisons = new Comparisons(store, { isTransaction: true });
   let verdict: boolean | FailedResult = true;
   for (const guard of compare) {
-    verdict = holds(store, guard, compareValue);
+    verdict = holds(store, guard, comparisons, compareValue);
     if (verdict !== true || results.excess !== null) break;
   }
   if (typeof verdict !== 'boolean') return verdict;
@@ -125,7 +126,7 @@ export function executeTransaction(
   const isDone = store.atomically(results.workBytesMax, () => {
     for (const [at, operation] of operations.entries()) {
       observer?.(at);
-      const result = results.add(operation, () => execute(store, index, operation));
+      const result = results.add(operation, () => execute(store, index, operation, comparisons));
       if (result === null) {
         failed = results.excess;
         return false;
@@ -151,6 +152,7 @@ export function executeTransaction(
 export function holds(
   store: KeyStore,
   guard: Guard,
+  comparisons: Comparisons = new Comparisons(store, { isTransaction: false }),
   compareValue: ValueComparison = valueHolds,
 ): boolean | FailedResult {
   switch (guard.type) {
@@ -161,7 +163,7 @@ export function holds(
       return relates(Math.sign(revision - guard.revision), guard.relation);
     }
     case 'value':
-      return compareValue(store, store.find(guard.key), guard);
+      return compareValue(comparisons, store.find(guard.key), guard);
     case 'missingSince':
       return store.isMissingSince(guard.key, guard.revision);
     case 'order':
@@ -184,11 +186,11 @@ export function relates(order: number, relation: Relation): boolean {
 }
 
 function valueHolds(
-  store: KeyStore,
+  comparisons: Comparisons,
   record: KeyRecord | undefined,
   guard: Extract<Guard, { type: 'value' }>,
 ): boolean {
-  const { relation, value } = guard;
+  const { key, relation, value } = guard;
   // A stored text counts too: Redis clients and the console store their numbers as text.
   const isNumeric = value?.kind === ValueKind.json && isNumber(value.value);
   if (isNumeric && record !== undefined && isNumber(record.value)) {
@@ -196,8 +198,8 @@ function valueHolds(
       return isSameNumber(record.value, value.value) === (relation === '=');
     return relates(numericOrder(record.value, value.value), relation);
   }
-  if (relation === '=') return equals(store, record, value);
-  if (relation === '!=') return !equals(store, record, value);
+  if (relation === '=') return comparisons.equals(key, record, value);
+  if (relation === '!=') return !comparisons.equals(key, record, value);
   return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
 }
 

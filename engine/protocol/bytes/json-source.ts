@@ -120,6 +120,23 @@ export function exceededParseLimit(json: string): string | null {
   return json.length <= VALUES_MAX / VALUES_A_NAME ? null : new ParseBudget().exceededLimit(json);
 }
 
+/** Counts the commas, colons and opening brackets outside strings: about one for each value and field name. */
+export function countValues(json: string): number {
+  let count = 0;
+  for (let at = 0; at < json.length; at++) {
+    const unit = json.charCodeAt(at);
+    if (unit === 0x22) at = skipString(json, at) - 1;
+    else if (unit === 0x2c || unit === 0x3a || unit === 0x5b || unit === 0x7b) count++;
+  }
+  return count;
+}
+
+/** Returns the first character of the JSON value, which determines its type, or `0` for any number. */
+export function typeCharacter(json: string): string {
+  const first = json.charAt(skipSpace(json, 0));
+  return /[-\d]/.test(first) ? '0' : first;
+}
+
 /** Returns whether a number in the valid JSON text matches the global `pattern`. Strings are ignored. */
 export function hasNumberLike(json: string, pattern: RegExp): boolean {
   // `at` is always outside a string, and `quote` begins the next string.

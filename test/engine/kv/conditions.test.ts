@@ -1,8 +1,10 @@
 // Conditions and `cas`, from a client's request through the log entry to the result.
-import { describe, expect, it } from 'vitest';
+import fc from 'fast-check';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { lineMembers, transactionMembers } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
+import { property } from '../../support/property.ts';
 import { Machine } from './machine.ts';
 
 function send(machine, fields, session = null) {
@@ -157,6 +159,54 @@ describe('[K5] JSON values', () => {
       });
     expect(send(machine, request(2))).toMatchObject({ succeeded: true });
     expect(send(machine, request(1000))).toMatchObject({ code: 'TOO_LARGE' });
+  });
+
+  it('[K9] [K12] cost a transaction the same for each comparison, whatever the type of the operand', () => {
+    const count = (value) => {
+      if (typeof value !== 'object' || value === null) return 0;
+      const children = Object.values(value);
+      const own = Math.max(1, children.length) + (Array.isArray(value) ? 0 : children.length);
+      return children.reduce((sum, child) => sum + count(child), own);
+    };
+    const document = fc.array(fc.oneof(fc.jsonValue(), fc.constant('é\\",:[{')));
+    const operands = fc.array(fc.constantFrom(7, true, { other: 1 }, ['other']), { minLength: 1 });
+    property(fc.tuple(document, operands), ([stored, values]) => {
+      const workOf = (byText) => {
+        const machine = machineWith(stored);
+        send(
+          machine,
+          transactionMembers({
+            compare: values.map((value) => ({ key: 'balance', op: '!=', value, byText })),
+            success: values.map((value) => cas(value, { byText })),
+          }),
+        );
+        return machine.keyspace.workBytes;
+      };
+      expect(workOf(false) - workOf(true)).toBe(2 * values.length * 256 * count(stored));
+    });
+  });
+
+  it('are parsed once in a request, and only for an operand of their type', () => {
+    const machine = machineWith(['stored']);
+    const parse = vi.spyOn(JSON, 'parse');
+    onTestFinished(() => parse.mockRestore());
+    const parses = (request) => {
+      parse.mockClear();
+      send(machine, request);
+      return parse.mock.calls.filter(([text]) => text === '["stored"]').length;
+    };
+    const thrice = (value) => {
+      const differs = { key: 'balance', op: '!=', value };
+      return transactionMembers({ compare: [differs, differs], success: [cas(value)] });
+    };
+    expect([cas({}), thrice({}), cas([]), thrice([])].map(parses)).toEqual([0, 0, 1, 1]);
+  });
+
+  it('are compared as the earlier operations of a transaction have left them', () => {
+    const swap = (from, to) => cas(new JsonText(`[${from}.0]`), { value: [to] });
+    const request = transactionMembers({ success: [swap(1, 2), swap(2, 3), swap(2, 4), swap(3, 5)] });
+    const { results } = send(machineWith([1]), request);
+    expect(results.map(({ swapped }) => swapped)).toEqual([true, true, false, true]);
   });
 });
 
