@@ -1,9 +1,10 @@
 // Merges the logs of stopped nodes, without writing. Among the logs of one history, it starts from the most up-to-date [E5],
 // and fills its holes with entries that are committed, or that the Log Matching Property places in it.
-import type { HistoryConflict, RepairedLogs } from '../../protocol/control/control.ts';
+import type { DiscardedHistory, HistoryConflict, RepairedLogs } from '../../protocol/control/control.ts';
 import type { Entry } from '../../raft/types.ts';
 import { newestConfiguration, type SurvivingLog } from '../surviving-log.ts';
 import { chooseHistory } from './choose-history.ts';
+import { findForkedTails } from './forked-tails.ts';
 import { type Evidence, type NodeLog, readEvidence } from './log-evidence.ts';
 import { firstConflict } from './log-history.ts';
 import type { Fragment, Position } from './salvage-log.ts';
@@ -49,13 +50,25 @@ export async function mergeLogs<Log extends NodeLog>(
   };
   // A leader of a later term replaces uncommitted entries as a matter of course. Any others belong to another history.
   const tails = chosen.tails.filter(({ term }) => term >= (proved.at(-1)?.term ?? 0));
-  const discarded = [...chosen.discarded, ...tails.map(({ range }) => range)];
+  const untrimmed = nodes.filter(({ log }) => kept.some((node) => node.log === log));
+  const forked = findForkedTails(untrimmed, proved);
+  const discarded = joinByFolder([...chosen.discarded, ...tails.map(({ range }) => range), ...forked]);
   const missing = missingRanges(
     kept.flatMap((node) => node.fragments),
     proved,
     merged.lastIndex,
   );
   return { merged, lost: enclosingRange([...missing, ...discarded]), discarded };
+}
+
+/** Returns one enclosing range for each directory. */
+function joinByFolder(ranges: readonly DiscardedHistory[]): DiscardedHistory[] {
+  const byFolder = new Map<string, DiscardedHistory>();
+  for (const range of ranges) {
+    const known = byFolder.get(range.folder) ?? range;
+    byFolder.set(range.folder, { ...range, ...enclosingRange([known, range]) });
+  }
+  return [...byFolder.values()];
 }
 
 /** An entry that one node has truncated counts only if it was committed, or if a surviving entry follows it. */

@@ -60,19 +60,23 @@ function generate(random) {
   for (let count = random.within([1, 5]); count > 0; count--) {
     const parent = random.pick(branches);
     const trunk = parent.slice(0, random.within([1, parent.length + 1]));
-    branches.push(extend(trunk, trunk.at(-1).term + random.pick([1, 1, 2]), random.within([1, 8])));
+    const branch = extend(trunk, trunk.at(-1).term + random.pick([1, 1, 2]), random.within([1, 8]));
+    branches.push(random.chance(0.4) ? extend(branch, branch.at(-1).term + 1, 2) : branch);
   }
   const voters = random.pick([
     [1, 2, 3],
     [1, 2, 3, 4, 5],
   ]);
   const popular = random.pick(branches);
+  // If only one branch has recorded its commits, the others can fork in uncommitted entries alone.
+  const isLagging = random.chance(0.5);
   // The last directory is that of a learner, or another copy of a voter's.
   const ids = [...voters.filter(() => random.chance(0.9)), random.pick([1, 9])];
   const nodes = ids.map((id) => {
     const branch = random.chance(0.4) ? popular : random.pick(branches);
     const log = branch.slice(0, random.chance(0.7) ? undefined : random.within([1, branch.length + 1]));
-    const commit = random.chance(0.6) ? log.length : random.below(log.length + 1);
+    const recorded = random.chance(0.6) ? log.length : random.below(log.length + 1);
+    const commit = isLagging && branch !== popular ? Math.min(recorded, common(log, popular)) : recorded;
     const compacted = random.pick([0, commit, random.below(commit + 1)]);
     return { id, log, commit, compacted, fence: random.pick([0, 0, 2]) };
   });
@@ -109,7 +113,7 @@ function model(nodes, voters) {
 }
 
 test('[W19] a merge keeps the history of the majority, reports every other, and otherwise lists the choices', async () => {
-  const outcomes = { agreed: 0, outvoted: 0, undecided: 0 };
+  const outcomes = { agreed: 0, outvoted: 0, undecided: 0, forkedTails: 0 };
   for (const seed of seedsFrom(SEED, 600 * VOLUME)) {
     const message = `QUORUMLAB_SEED=${seed}`;
     const { nodes, voters } = generate(new Random(seed));
@@ -137,15 +141,21 @@ test('[W19] a merge keeps the history of the majority, reports every other, and 
     expect(newest, message).toContainEqual(kept);
     const discarded = nodes.flatMap(({ log, fence }, at) => {
       const isReplaceable = !haveForked(committed[at], chain) && log.at(-1).term < kept.at(-1).term;
-      if (!haveForked(log, chain) || isReplaceable) return [];
-      return { folder: `/${at}`, divergedFrom: fence, from: common(log, chain) + 1, to: log.length };
+      const shared = common(log, kept);
+      const keptTerms = kept.slice(shared).map(({ term }) => term);
+      const reusesTerm = log.slice(shared).some(({ term }) => keptTerms.includes(term));
+      if (!haveForked(log, chain) || isReplaceable) {
+        if (!reusesTerm) return [];
+        outcomes.forkedTails++;
+      }
+      return { folder: `/${at}`, divergedFrom: fence, from: shared + 1, to: log.length };
     });
     const reported = result.discarded.toSorted((a, b) => a.folder.localeCompare(b.folder));
     expect(reported, message).toEqual(discarded);
     for (const { from, to } of discarded)
       expect(result.lost?.from <= from && to <= result.lost.to, message).toBe(true);
   }
-  expect(Math.min(...Object.values(outcomes)), JSON.stringify(outcomes)).toBeGreaterThan(50);
+  expect(Math.min(...Object.values(outcomes)), JSON.stringify(outcomes)).toBeGreaterThan(20);
 }, 60_000);
 
 test('[W19] a history needs a majority in the membership of every competing history', async () => {
@@ -170,6 +180,22 @@ test('[W19] a fork within a term is found at the checksum of a snapshot', async 
   expect(await keptEntries(result, nodes)).toEqual(short);
   // Only the term's first command is known to be shared.
   expect(result.discarded).toMatchObject([{ folder: '/0', from: 2, to: 12 }]);
+});
+
+test.each([
+  ['committed entries', {}],
+  ['uncommitted entries', { commit: 2 }],
+  ['a snapshot', { compacted: 9 }],
+])('[W19] an uncommitted tail of an old term is reported if %s reused that term', async (_name, state) => {
+  const trunk = extend([], 1, 2);
+  const log = extend(extend(trunk, 2, 4), 3, 3);
+  const nodes = [
+    { id: 1, log: extend(trunk, 2, 2), commit: 2 },
+    { id: 3, log, ...state },
+  ];
+  const result = await mergeLogs(await store(nodes, [1, 2, 3]));
+  expect(await keptEntries(result, nodes)).toEqual(log);
+  expect(result).toMatchObject({ lost: { from: 3, to: 4 }, discarded: [{ folder: '/0', from: 3, to: 4 }] });
 });
 
 test('[W19] a node votes although its snapshot hides the entry that differs', async () => {

@@ -85,7 +85,7 @@ type CoreOptions = Omit<
 
 /** See procedures/operator.ts. */
 const PROCEDURES = ['wal repair', 'recover', 'lost segments', 'old copy', 'old copy'] as const;
-export type Procedure = (typeof PROCEDURES)[number];
+export type Procedure = (typeof PROCEDURES)[number] | 'forked write';
 
 export interface SimulationPlan {
   seed: number;
@@ -222,7 +222,9 @@ export function drawPlan(seed: number, overrides: PlanOverrides = {}): Simulatio
 
 function drawProcedures(random: Random, theme: Theme | undefined): Procedure[] {
   const hasProcedures = theme === undefined ? random.chance(1 / 4) : theme === 'operator';
-  return hasProcedures ? [random.pick(PROCEDURES), random.pick(PROCEDURES)] : [];
+  if (!hasProcedures) return [];
+  const procedures: Procedure[] = [random.pick(PROCEDURES), random.pick(PROCEDURES)];
+  return random.chance(0.25) ? [...procedures, 'forked write'] : procedures;
 }
 
 /** Turns off all four extensions of replication in half of the seeds, and a random subset in the others. */

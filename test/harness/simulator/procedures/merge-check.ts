@@ -5,7 +5,7 @@ import { replayLog } from '../../../../engine/storage/repair/rebuild-state.ts';
 import { Violation } from '../checkers/checker.ts';
 import type { Cluster } from './cluster.ts';
 import type { Directory } from './directories.ts';
-import { contains, KEY, type Link } from './history-tree.ts';
+import { contains, KEY, type Link, linkAt } from './history-tree.ts';
 
 interface Located {
   directory: Directory;
@@ -31,16 +31,35 @@ export async function mergeAndCheck(
   }
   if (result.discarded.length > 0) cluster.note('merge discards a history');
   const kept = await linkOf(cluster, result.merged, result.merged.lastIndex);
-  for (const { directory, committed } of logs) {
-    const write = committed?.lastWrite ?? null;
-    if (write === null || (kept !== null && contains(kept, write))) continue;
-    const subject = `the write at ${write.index} that n${directory.nodeId} has committed`;
-    if (isCommittedOnMajority(write, logs)) fail(`the merge discards ${subject} with a majority`);
+  for (const { directory, committed, last } of logs) {
     const range = result.discarded.find(({ folder }) => folder === directory.folder);
-    if (range === undefined || write.index < range.from || write.index > range.to)
-      fail(`the merge discards ${subject}, and does not report it`);
+    const isReported = ({ index }: Link): boolean =>
+      range !== undefined && range.from <= index && index <= range.to;
+    const unreported = forkedWrites(last, kept).find((each) => !isReported(each));
+    const write = committed?.lastWrite ?? null;
+    if (write !== null && (kept === null || !contains(kept, write))) {
+      const subject = `the write at ${write.index} that n${directory.nodeId} has committed`;
+      if (isCommittedOnMajority(write, logs)) fail(`the merge discards ${subject} with a majority`);
+      if (!isReported(write)) fail(`the merge discards ${subject}, and does not report it`);
+    }
+    if (unreported !== undefined)
+      fail(
+        `the merge does not report the write at ${unreported.index} of n${directory.nodeId}, which proves a fork`,
+      );
   }
   return result;
+}
+
+/** Returns the writes up to `last` for which the kept history has another write with the same index and term. */
+function forkedWrites(last: Link | null, kept: Link | null): Link[] {
+  const forked: Link[] = [];
+  if (kept === null) return forked;
+  for (let own = last; own !== null && !contains(kept, own); own = own.parent) {
+    const other = linkAt(kept, own.index);
+    const areWrites = own.lastWrite === own && other.lastWrite === other;
+    if (areWrites && other.index === own.index && other.term === own.term) forked.push(own);
+  }
+  return forked;
 }
 
 /** Returns null for an empty log, and for a repair's snapshot on which no node has started. */

@@ -71,6 +71,7 @@ class Operator {
       recover: () => this.#loseMajority(),
       'lost segments': () => this.#loseSegments(),
       'old copy': () => this.#restoreOldCopies(),
+      'forked write': () => this.#forkOneWrite(),
     };
     await this.#restoreHealth();
     for (const procedure of procedures) {
@@ -161,6 +162,30 @@ class Operator {
       await this.#churn(random.within([2, 6]));
     }
     if (this.#mergeRandom.chance(0.25)) await this.#recover(this.#survivors());
+  }
+
+  /**
+   * Restores old copies on all members but the newest. They reuse a term for one write, and stop before their logs need to
+   * record its commit. The operator previews a recovery from one of them and the newest.
+   */
+  async #forkOneWrite(): Promise<void> {
+    const { cluster } = this;
+    await this.#growTo(Math.max(3, this.#members.length));
+    await cluster.runOnly([]);
+    const copies = this.#members.map((node) => ({ node, restore: copyDirectory(node) }));
+    await this.#churn(3);
+    await cluster.runOnly([]);
+    const newest = this.#members.reduce((a, b) => (b.log.lastTerm > a.log.lastTerm ? b : a));
+    const restored = copies.filter(({ node }) => node !== newest);
+    for (const { restore } of restored) restore();
+    await cluster.runOnly(restored.map(({ node }) => node));
+    for (let ticks = 0; cluster.leader === null && ticks < 5 * cluster.timeoutTicks; ticks++)
+      await cluster.wait(1);
+    cluster.note('forked write');
+    cluster.write();
+    await cluster.wait(this.#random.within([1, 4]));
+    await cluster.runOnly([]);
+    await this.#merge(await collectDirectories([newest, this.#random.pick(restored).node]));
   }
 
   /** Returns all members, or all but one, so that a conflict can lack a majority. */

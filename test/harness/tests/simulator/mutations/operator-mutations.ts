@@ -105,6 +105,12 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
     detections: [{ ...PROCEDURES, checker: 'merged history', message: /with a majority/, seed: 8 }],
   },
   {
+    name: 'a merge does not report an uncommitted tail that proves a fork',
+    rule: 'W19',
+    edits: [{ file: 'storage/repair/merge-logs.ts', from: 'findForkedTails(untrimmed, proved)', to: '[]' }],
+    detections: [{ ...PROCEDURES, checker: 'merged history', message: /proves a fork/, seed: 3 }],
+  },
+  {
     name: 'watches continue after an accepted loss',
     rule: 'W18',
     edits: [{ file: 'kv/keyspace.ts', from: 'this.#store.skipTo(lostIndex + 1);', to: '' }],
