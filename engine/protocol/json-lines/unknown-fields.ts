@@ -64,6 +64,11 @@ function knownFieldsOf(name: string): readonly string[] {
   return known;
 }
 
+/** Returns whether an item of `bulk_set` can have the field. */
+export function isItemField(name: string): boolean {
+  return name === 'command' || knownFieldsOf('item').includes(name);
+}
+
 /** Throws a Refusal if `body` has a near miss of a real field. */
 export function refuseStrayMembers(name: string, body: Body): void {
   if (name === 'item' && (body.command ?? 'set') !== 'set')

@@ -31,6 +31,7 @@ const SAMPLE_LINE_CHARACTERS = 65_536;
 const SAMPLE_CHARACTERS = 16 * SAMPLE_LINE_CHARACTERS;
 
 const CSV_NAME = /\.(csv|tsv)$/;
+const JSON_LINES_NAME = /\.(jsonl|ndjson)$/;
 /** A JSON item that starts in what would be the key of a CSV row. Its comma must not be taken for a delimiter. */
 const JSON_ITEM = /^[^,;\t="]*(\{\s*"(key|value)"\s*:|\[\s*"[^"]*"\s*,)/;
 
@@ -71,7 +72,8 @@ export async function* readItems(
   const reader = new HeldLines((head) => {
     const first = head.find((line) => line.trim() !== '') ?? '';
     const isJson = flags.format === 'json' || (mayBeJson && startsJson(first, name));
-    return isJson ? new JsonItems(list, firstCharacter === '[') : rowReader(head, name, flags, list);
+    if (!isJson) return rowReader(head, name, flags, list);
+    return new JsonItems(list, { isArray: firstCharacter === '[', isJsonLines: JSON_LINES_NAME.test(name) });
   });
   let [number, lastItemLine, count, characters] = [0, 0, 0, 0];
   for await (const lines of input) {

@@ -24,6 +24,12 @@ test.each([
   '用户:1,张三|用户:2,李四',
   '/config/db/host,localhost|/config/db/name,shop',
   'apples,3|pears,many',
+  'user:1:name,Ada|user:1:city,Porto',
+  'session:9f2c41d7,ada|session:77ab03e5,ben',
+  'v2:1,Ada|v2:2,Ben',
+  'rent,-1 250.50|food,20',
+  'mass,+1.5E-3|size,2',
+  'share,.5|rest,.5',
 ])('the first row of %s is an item', async (rows) => {
   expect(await read(rows.replaceAll('|', '\n'), 'a.csv')).toEqual(
     rows.split('|').map((row) => row.split(',')),
@@ -76,6 +82,12 @@ test.each([
   'user.name,user.email|john.doe,john@example.com',
   'product,price:2024|apples,3',
   '_1,_2|a,b',
+  'District,65+|North,1200',
+  'Endpoint,95%|login,120',
+  'District,18-100|North,1200',
+  'Endpoint,<500|login,120',
+  'Ratio 1:2,Name|a,b',
+  'phone,100|555-0100,20|555-0199,30',
 ])('the first row of %s may be a header', async (rows) => {
   await expect(read(rows.replaceAll('|', '\n'), 'a.csv')).rejects.toThrow('may be a header');
 });
@@ -120,6 +132,38 @@ test.each([
   ['a.json', '[{"key":"a","flags":0,"value":"plain text"}]', 'plain text'],
 ])('%s with %j loads', async (file, text, value) => {
   expect((await read(text, file))[0][1]).toBe(value);
+});
+
+test('a single object with "key" and "value" loses no field, unless the input declares that it is an item', async () => {
+  const itemFields = fc.subarray([
+    ['ttl_ms', 5000],
+    ['revision', 7],
+    ['encoding', 'text'],
+    ['command', 'set'],
+  ]);
+  const otherFields = fc.subarray([
+    ['add', 'Hinzufügen'],
+    ['id', 1],
+    ['__proto__', null],
+  ]);
+  const names = fc.constantFrom(['key', 'value'], ['Key', 'Value']);
+  await asyncProperty(
+    fc.tuple(names, itemFields, otherFields, fc.constantFrom(0, 2)),
+    async ([[key, value], known, others, indent]) => {
+      const fields = [...others, [key, 'k'], [value, 'v'], ...known];
+      const text = JSON.stringify(Object.fromEntries(fields), null, indent);
+      for (const file of ['de.json', '-']) {
+        if (others.length === 0) expect(await read(text, file)).toEqual([['k', 'v']]);
+        else
+          await expect(read(`${text}\n\n`, file)).rejects.toThrow(
+            `also "${others[0][0]}", so it may be one item`,
+          );
+      }
+      for (const file of ['a.jsonl', 'A.NDJSON']) expect(await read(text, file)).toEqual([['k', 'v']]);
+      expect(await read(`[${text}]`, '-')).toEqual([['k', 'v']]);
+      expect(await read(`${text}\n${text}`, '-')).toHaveLength(2);
+    },
+  );
 });
 
 test('a quoted value of several lines loads in every layout, unless its last line is also a row', async () => {

@@ -119,7 +119,7 @@ test.each<[string, InputFlags, unknown]>([
   ['a\t "x"', { header: false }, ' "x"'],
   ['a\t"x" ', { header: false }, '"x" '],
   ['a,"x, y" z', { header: false }, '"x, y" z'],
-  ['a,5"', {}, '5"'],
+  ['a,5"', { header: false }, '5"'],
   ['key,value\r\r\n\r\r\na,1\r\r\n', {}, '1'],
   ['a,"x,\r\r\ny"\r\r\n', { header: false }, 'x,\r\ny'],
   ['key,value,note\na,"1",250', {}, '1'],
