@@ -9,6 +9,7 @@ import { UNKNOWN_OPTION } from '../lessons/place-work.ts';
 import type { Revision, StoredWork, TaskWork } from '../lessons/work-format.ts';
 import { checkMoveCount, checksumOf, decode, savedMoves } from '../link-format.ts';
 import { upgradeLine } from './console-v1.ts';
+import { withTextModifiers } from './console-v2.ts';
 import { asWritten, sandboxInFormat1 } from './lesson-v1.ts';
 import { oldAnswer, oldGoal, upgradeAnswer, upgradeGoal } from './task-work.ts';
 
@@ -140,7 +141,7 @@ function withUnknownOptions(answers: WorkV1['answers'], lesson: Lesson): Revisio
 
 function upgradeMoves(moves: readonly SavedMove[]): SavedMove[] {
   checkMoveCount(moves.length);
-  return moves.map(({ line, ok }) => ({ line: upgradeLine(line), ok }));
+  return withTextModifiers(moves.map(({ line, ok }) => ({ line: upgradeLine(line), ok })));
 }
 
 function hasStructure(old: WorkV1, lesson: Lesson): boolean {

@@ -6,6 +6,7 @@ import type { Lesson } from '../lessons/lesson.ts';
 import { type StoredTask, type StoredWork, WORK_CHARACTERS_MAX, workFields } from '../lessons/work-format.ts';
 import { checkMoveCount, checksumOf, decode } from '../link-format.ts';
 import { oldAnswer, oldGoal, upgradeAnswer, upgradeGoal } from './task-work.ts';
+import { upgradeWorkMoves } from './work-v3.ts';
 
 const taskV2 = z.object({
   kind: z.enum(['question', 'goal']),
@@ -46,7 +47,7 @@ export function readWorkV2(link: string, lesson: Lesson): StoredWork {
     .filter(({ isChanged }) => !isChanged)
     .map((task) => ({ ...upgrade(task), work: undefined }));
   const earlier = unplaced.map((task) => ({ script: '', tasks: [...unchanged, upgrade(task)] }));
-  return { ...work, version: versionOf(revision), revisions: [revision, ...earlier] };
+  return upgradeWorkMoves({ ...work, version: versionOf(revision), revisions: [revision, ...earlier] });
 }
 
 /** The options of a question can be in any order. */

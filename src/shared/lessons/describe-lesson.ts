@@ -1,5 +1,6 @@
 // Describes the questions and goals of a lesson as its reader sees them, so that work can follow them through edits.
 // A description does not depend on `answer`, `because` or `solution`, which a page can omit.
+import { withoutTextModifiers } from '../legacy/lesson-v2.ts';
 import { checksumOf } from '../link-format.ts';
 import type { Lesson } from './lesson.ts';
 import { isReset } from './script.ts';
@@ -19,8 +20,9 @@ const descriptions = new WeakMap<Lesson, LessonDescription>();
 export function describeLesson(lesson: Lesson): LessonDescription {
   const known = descriptions.get(lesson);
   if (known !== undefined) return known;
-  const tasks = tasksOf(lesson);
-  const revision = { script: scriptChecksum(lesson), tasks: tasks.map(({ task }) => task) };
+  const described = withoutTextModifiers(lesson);
+  const tasks = tasksOf(described);
+  const revision = { script: scriptChecksum(described), tasks: tasks.map(({ task }) => task) };
   const description = { revision, version: versionOf(revision), steps: tasks.map(({ step }) => step) };
   descriptions.set(lesson, description);
   return description;

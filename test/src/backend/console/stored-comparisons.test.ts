@@ -2,9 +2,13 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { withTextModifier } from '../../../../src/shared/legacy/console-v2.ts';
+import { describeLesson } from '../../../../src/shared/lessons/describe-lesson.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { readRecord } from '../../../../src/shared/lessons/read-work.ts';
 import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
+import { encodeWork } from '../../../../src/shared/lessons/work-format.ts';
 import { encode } from '../../../../src/shared/link-format.ts';
+import { lessonOf, workOn } from '../../shared/lessons/sample-work.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
@@ -102,4 +106,19 @@ test('a lesson in format 2 gets the modifier only in memory', () => {
     parseLesson(JSON.stringify({ title: 'A', format, sandbox: 'paper', steps: [{ do: LINES }] }));
   expect(lessonIn(2).steps[0].do[2]).toBe('by-text cas n 1 2');
   expect(removeSolutions(lessonIn(2), () => {})).not.toContain('by-text');
+  expect(describeLesson(lessonIn(2)).version).toBe(describeLesson(lessonIn(3)).version);
+});
+
+test.each([
+  [3, 'by-text cas n 1 2'],
+  [4, 'cas n 1 2'],
+])('a move of work in version %i is read as %s', (version, line) => {
+  const lesson = lessonOf([{ goal: 'Swap.', solution: 'cas n 1 2', expect: 'no violation' }]);
+  const moves = [{ line: 'cas n 1 2', ok: true }];
+  const work = {
+    ...workOn(lesson, {}, { 1: { attempts: [{ moves, isSolved: true, at: 1 }] } }),
+    current: moves,
+  };
+  const { current, revisions } = readRecord(version + encodeWork(work).slice(1), lesson);
+  expect([current[0].line, revisions[0].tasks[0].work.attempts[0].moves[0].line]).toEqual([line, line]);
 });
