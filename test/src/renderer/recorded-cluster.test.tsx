@@ -1,5 +1,5 @@
 // The window while it shows a recording: it offers nothing that would need the cluster that was recorded.
-import { act, fireEvent, screen, waitFor, within } from '@testing-library/react';
+import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { App } from '../../../src/renderer/app.tsx';
 import { showWrite } from '../../../src/renderer/store/interface-store.ts';
@@ -71,20 +71,12 @@ test('a tape of clients alone says what came of judging them', async () => {
 
 test('the next recording has neither the selections nor the components of the previous one', async () => {
   const { tape, ui } = await openRecorded({ hasLive: true });
-  const request = {
-    id: 1,
-    at: 5000,
-    node: 1,
-    connection: 'shop',
-    command: 'set',
-    text: 'set token 1',
-    keys: [],
-  };
-  act(() => showWrite(ui, { index: 1, term: 3, request }));
+  act(() => showWrite(ui, { index: 1, term: 3 }));
   const main = screen.getByRole('main');
-  await waitFor(() => expect(main.textContent).toContain('set token 1'));
+  expect(screen.getByTestId('overview').dataset.subject).toBe('write');
   const next = await openRecording(new Blob([ROWS.join('\n')]), 'next.jsonl');
   await act(() => tape.open(next));
-  expect(document.body.textContent).not.toContain('set token 1');
+  expect(ui.getState().shownWrite).toBeNull();
+  expect(screen.getByTestId('overview').dataset.subject).not.toBe('write');
   expect(main.isConnected).toBe(false);
 });
