@@ -1,6 +1,7 @@
 // Decides whether Kill leader can start now.
 
 import type { NodeId } from '../../engine/raft/types.ts';
+import { isKill } from '../analysis/model/action.ts';
 import type { ClusterView, FailoverSeries } from '../analysis/model/cluster-view.ts';
 import { leaderOf } from '../analysis/model/leader.ts';
 import { followedLeader } from '../analysis/model/membership.ts';
@@ -15,7 +16,7 @@ export function seriesOf({ experiment }: ClusterView): FailoverSeries | undefine
 
 /** Returns a node that the user has killed and not restarted. */
 export function killedNode({ faultResult }: ClusterView): NodeId | undefined {
-  return faultResult?.faults.find(({ kind, endedAt }) => kind === 'kill' && endedAt === null)?.nodeId;
+  return faultResult?.faults.find((fault) => isKill(fault) && fault.endedAt === null)?.nodeId;
 }
 
 /** Returns why a series cannot start or continue. One killed node is no obstacle, because the series restarts it. */

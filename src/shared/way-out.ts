@@ -78,7 +78,7 @@ export function triggerStepOf(view: ClusterView): Remedy | null {
       label: `Cut the power of n${nodeId}`,
       command: { type: 'powerCut', target: { kind: 'node', nodeId }, seed: null, discard: true },
     };
-  const ends = fault.kind === 'link' ? [nodeId, fault.fault.peer] : [];
+  const ends = fault.kind === 'link' ? [nodeId, ...fault.links.map((link) => link.fault.peer)] : [];
   const successor = ends.find((id) => configuration.voters.includes(id));
   if (successor === undefined || leaderId === 0 || ends.includes(leaderId)) return null;
   return {

@@ -11,12 +11,14 @@ export const OUTSIDE_FAULTS_RECORDING = 'recording-outside-faults';
 
 const DEADLINE_MS = 60_000;
 const FAULTS = [
-  { signal: 'SIGKILL', kind: 'kill', remedy: 'restart' },
-  { signal: 'SIGSTOP', kind: 'pause', remedy: 'resume' },
+  { signal: 'SIGKILL', kind: 'exit', remedy: 'restart' },
+  { signal: 'SIGSTOP', kind: 'silence', remedy: 'resume' },
 ];
 
 export interface OutsideFaults {
-  faults: Pick<InjectedFault, 'kind' | 'nodeId' | 'observed' | 'wasLeader' | 'at' | 'endedAt'>[];
+  faults: (Pick<InjectedFault, 'kind' | 'nodeId' | 'wasLeader' | 'at' | 'endedAt'> & {
+    observed?: unknown;
+  })[];
   /** The node's state after each change of its process. `signal` is that of its last exit. */
   processes: { nodeId: number; state: string; signal: string | null; silentSince: number | null }[];
 }
@@ -66,15 +68,16 @@ export function replayOutsideFaults(playback: Playback): OutsideFaults {
     const { nodeId, state, exit, silentSince = null } = node.process;
     processes.push({ nodeId, state, signal: exit?.signal ?? null, silentSince });
   }
-  const faults = [...incidents.values()].flat().map(({ kind, nodeId, observed, wasLeader, at, endedAt }) => ({
-    kind,
-    nodeId,
-    observed,
-    wasLeader,
-    at,
-    endedAt,
-  }));
-  return { faults, processes };
+  return { faults: [...incidents.values()].flat().map(pinnedForm), processes };
+}
+
+/** The expected files list an exit as an observed kill, and a silence as an observed pause. */
+function pinnedForm(fault: InjectedFault): OutsideFaults['faults'][number] {
+  const { kind, nodeId, wasLeader, at, endedAt } = fault;
+  const common = { nodeId, wasLeader, at, endedAt };
+  if (kind === 'exit')
+    return { ...common, kind: 'kill', observed: { code: fault.code, signal: fault.signal } };
+  return kind === 'silence' ? { ...common, kind: 'pause', observed: kind } : { ...common, kind };
 }
 
 async function execute(backend: PanelHost, line: string): Promise<void> {

@@ -91,7 +91,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
     );
     await expect(why).toContainText(/No write was acknowledged for [\d.]+ m?s\./);
     expect(await panel.layout()).toEqual(layout);
-    await expect(await panel.story()).toContainText(`n${killed} restarted and caught up`);
+    await expect(await panel.story()).toContainText(`n${killed} was down for`);
     expect(await panel.layout()).toEqual(layout);
     await expect(window.getByTestId('log')).toContainText(/committed: [\d,]+/);
     await panel.tab('Messages').click();

@@ -25,7 +25,7 @@ const CASES: readonly Case[] = [
     during: "n#'s median fsync takes",
     replacesLeader: false,
     remedy: 'Remove fault',
-    after: "n#'s disk is no longer delayed",
+    after: 'n#: .*Ended after',
   },
   {
     item: 'Failing fsync',
@@ -33,15 +33,15 @@ const CASES: readonly Case[] = [
     during: 'n# exited after fsync failed with EIO',
     replacesLeader: true,
     remedy: 'Restart n#',
-    after: 'n# restarted and caught up',
+    after: 'n# was down for',
   },
   {
     item: 'Disk full',
     headline: 'n# has a full disk.',
-    during: 'n# could not append entries',
+    during: "n#'s disk is full",
     replacesLeader: true,
     remedy: 'Remove fault',
-    after: 'n# .*caught up',
+    after: 'n#: .*Ended after',
   },
   {
     item: 'Power cut',
@@ -57,7 +57,7 @@ const CASES: readonly Case[] = [
     during: 'n# has not detected the damage',
     replacesLeader: false,
     remedy: 'Restart n#',
-    after: 'n# detected the damage.* n# restored entr.* from leader n\\d',
+    after: 'detected a corrupt record at startup, and its log was repaired',
   },
 ];
 
@@ -89,7 +89,7 @@ for (const role of ['leader', 'follower'] as const) {
         const story = await panel.story();
         await expect(item === 'Power cut' ? sentence : story).toContainText(new RegExp(named(during)));
         if (hitLeader && replacesLeader)
-          await expect(story).toContainText(/was elected in term|transferred leadership/);
+          await expect(story).toContainText(/elected leader \(term|transferred leadership/);
         if (item === 'Corrupt record') await expect(panel.node(target)).toContainText(/entry [\d,]+ corrupt/);
         await expect(health).not.toContainText(/Healthy|more fault/);
         await expect(figures).toHaveText(item === 'Corrupt record' ? untested : verdict);

@@ -51,7 +51,7 @@ export class PanelPage extends QuorumlabWindow {
     return this.page.getByRole('tab', { name, exact: true });
   }
 
-  /** Opens Why? of the current result, unless it is open. Returns the result's story. */
+  /** Opens Why? of the current result, unless it is open. Returns its rows and the present state. */
   async story(): Promise<Locator> {
     const why = this.page.getByTestId('experiment').getByRole('button', { name: 'Why?' });
     if ((await why.getAttribute('aria-expanded')) === 'false') await why.click();

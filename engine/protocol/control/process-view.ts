@@ -82,6 +82,17 @@ interface ProcessExit {
   at: number;
   /** Set if a leader killed itself at an armed kill point. */
   killPoint?: KillPointReport;
+  /** Set if the process has reported what its power cut discarded. */
+  powerCut?: PowerCutLoss;
+}
+
+export interface PowerCutLoss {
+  /** The node's last log index at the power cut, including entries that were only in memory. */
+  lastIndex: number;
+  /** The number of written bytes that were discarded. */
+  bytes: number;
+  /** Whether every entry had been synced and nothing on disk was discarded. */
+  isLossless: boolean;
 }
 
 /** The exit reason of a node whose data directory was wiped. Its last reported status no longer applies. */

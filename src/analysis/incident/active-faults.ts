@@ -1,15 +1,22 @@
 // Decides when a fault has begun, and whether it is still in effect.
+
 import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { type ClusterView, type FeedItem, type NodeView, paceOf } from '../model/cluster-view.ts';
+import { type ActionDetails, type ActionRequest, isObserved, separatedBy } from '../model/action.ts';
+import {
+  type ClusterItem,
+  type ClusterView,
+  type FeedItem,
+  type NodeView,
+  paceOf,
+} from '../model/cluster-view.ts';
 import { endsOf, isCutPart, isOpen } from '../model/fault.ts';
-import { type FaultAction, type InjectedFault, outageMsMin } from '../model/fault-result.ts';
+import { type InjectedFault, outageMsMin } from '../model/fault-result.ts';
 import { isCut } from '../model/partition.ts';
 
 export interface TrackedFault {
-  faultId: number;
   fault: InjectedFault;
   /** Null while the fault is being injected. */
   appliedAt: number | null;
@@ -24,9 +31,30 @@ export interface TrackedFault {
   batchEnd?: number | undefined;
 }
 
+/** Splits an action into the fault of each of its nodes. */
+export function faultsOf({ nodeIds, ...action }: ActionRequest): (ActionDetails & { nodeId: NodeId })[] {
+  if (action.kind === 'partition') return [{ ...action, nodeId: separatedBy(action.groups)[0] ?? 0 }];
+  return nodeIds.map((nodeId) => {
+    if (action.kind === 'link')
+      return { ...action, nodeId, links: action.links.filter((link) => link.nodeId === nodeId) };
+    const isKilled = action.kind === 'powerCut' && action.killedIds?.includes(nodeId);
+    return isKilled ? { kind: 'kill', nodeId } : { ...action, nodeId };
+  });
+}
+
+/** Whether the item shows that the node has executed the action, which may still wait for another node. */
+export function confirms(item: ClusterItem, { kind, nodeId, actionId }: InjectedFault): boolean {
+  // A wipe continues after the exit.
+  if (item.type === 'process')
+    return item.process.nodeId === nodeId && item.process.actionId === actionId && kind !== 'wipe';
+  if (item.type !== 'event' || item.event.nodeId !== nodeId) return false;
+  const { event } = item.event;
+  return event.type === 'faultsChanged' && event.faults.disk.some((fault) => fault.actionId === actionId);
+}
+
 /** A kill or power cut is confirmed only by the exit, and a node can use up a fault before its reply arrives. */
 export function hasBegun({ fault, appliedAt, usedUpAt }: TrackedFault): boolean {
-  const awaitsExit = fault.kind === 'powerCut' || (fault.kind === 'kill' && !fault.observed);
+  const awaitsExit = fault.kind === 'powerCut' || fault.kind === 'kill';
   return appliedAt !== null || usedUpAt !== undefined || awaitsExit;
 }
 
@@ -47,12 +75,11 @@ export function effectiveState({ state, silentSince }: ProcessView): ProcessStat
 }
 
 /** An observed fault is noticed late, so it is dated to the start of the node's shutdown, or else to its last report. */
-export function startOf(action: FaultAction, view: ClusterView, now: number): number {
-  const { kind, nodeId, observed, killPoint } = action;
-  if (killPoint) return Math.min(now, killPoint.at);
-  if (kind === 'failover') return failoverStartOf(view, now);
-  const node = view.nodes.find(({ process }) => process.nodeId === nodeId);
-  if (observed === undefined || !node?.status || effectiveState(node.process) !== 'running') return now;
+export function startOf(action: ActionRequest, view: ClusterView, now: number): number {
+  if (action.kind === 'killAt') return Math.min(now, action.since ?? now);
+  if (action.kind === 'failover') return failoverStartOf(view, now);
+  const node = view.nodes.find(({ process }) => action.nodeIds.includes(process.nodeId));
+  if (!isObserved(action) || !node?.status || effectiveState(node.process) !== 'running') return now;
   const [stopping] = shutdownOf(node, view);
   return Math.min(now, stopping?.at ?? Math.max(node.status.at, node.process.at));
 }

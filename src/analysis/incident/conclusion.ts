@@ -1,5 +1,6 @@
 // The last part of the reducer's step: it gives the measurements their phase, and withholds a passing verdict that the
 // state of the nodes no longer supports.
+import { isKill } from '../model/action.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import { paceOf } from '../model/cluster-view.ts';
 import { type FaultResult, type InjectedFault, outageMsMin } from '../model/fault-result.ts';
@@ -38,10 +39,10 @@ function phaseOf({ faults, observations }: Measurements, view: View): FaultResul
   const leader = leaderOf(view)?.process.nodeId;
   if (leader === undefined || quorumState(view).withoutMajority.includes(leader)) return 'electing';
   const active = faults.filter(({ endedAt, isPending }) => endedAt === null && !isPending);
-  const isEnding = ({ kind, at }: InjectedFault): boolean =>
-    kind === 'kill' ||
-    kind === 'powerCut' ||
-    observations.some((each) => each.kind === 'diskError' && each.nodeId === leader && each.at >= at);
+  const isEnding = (fault: InjectedFault): boolean =>
+    isKill(fault) ||
+    fault.kind === 'powerCut' ||
+    observations.some((each) => each.kind === 'diskError' && each.nodeId === leader && each.at >= fault.at);
   if (active.some((fault) => fault.nodeId === leader && isEnding(fault))) return 'electing';
   // A disk fault ends when its node exits or its bit is flipped, but the effect remains.
   const hasEffect = view.nodes.some(

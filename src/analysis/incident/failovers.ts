@@ -2,12 +2,14 @@
 // its successor. Because the cluster may be idle, it also requests linearizable reads (probes) until one is answered. A
 // new leader answers none before it has committed an entry of its term [R1], and a read leaves nothing in the log.
 // Reports about nodes and replies arrive over different connections, so either can be the first sign of a failover.
+
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ActionRequest } from '../model/action.ts';
 import { type ClusterView, type FailoverGap, paceOf } from '../model/cluster-view.ts';
-import { type FaultAction, outageMsMin, STALL_MS_MIN } from '../model/fault-result.ts';
+import { outageMsMin, STALL_MS_MIN } from '../model/fault-result.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
 import { startOf } from './active-faults.ts';
@@ -90,16 +92,16 @@ export class Failovers {
     this.#isolatedAt = isIsolated && view.step === undefined ? (this.#isolatedAt ?? now) : null;
   }
 
-  takeFault(action: FaultAction): void {
+  takeFault(action: ActionRequest): void {
     const { now, view } = this.#context();
-    const { kind, nodeId, observed, killPoint } = action;
-    const isInjected = !observed || killPoint !== undefined;
-    if (nodeId === this.#leader?.nodeId && isInjected && ['kill', 'pause', 'powerCut', 'wipe'].includes(kind))
+    const { kind, nodeIds } = action;
+    const strikesAtOnce = ['kill', 'killAt', 'pause', 'powerCut', 'wipe'].includes(kind);
+    if (strikesAtOnce && nodeIds.includes(this.#leader?.nodeId ?? 0))
       this.#threatenedAt = startOf(action, view, now);
     const latest = this.#latest;
     // A silence or a kill point can be reported after the failover that it has caused.
-    const isReportedLate = observed === 'silence' || killPoint !== undefined;
-    if (isReportedLate && latest?.gap.fromLeader === nodeId && latest.gap.measuredFrom === 'loss') {
+    const isReportedLate = kind === 'silence' || kind === 'killAt';
+    if (isReportedLate && latest?.gap.measuredFrom === 'loss' && nodeIds.includes(latest.gap.fromLeader)) {
       const lastAcknowledgedAt = Math.min(latest.gap.lastAcknowledgedAt, startOf(action, view, now));
       this.#change(latest, { lastAcknowledgedAt });
     }

@@ -1,7 +1,9 @@
 // Decides from the nodes' reports whether an injected fault has been triggered.
+
 import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { PlacedLink } from '../model/action.ts';
 import type { FaultObservation, FaultTrigger, InjectedFault } from '../model/fault-result.ts';
 
 interface Evidence {
@@ -32,7 +34,7 @@ export function nextTrigger(injected: InjectedFault, evidence: Evidence): FaultT
   if (awaits === 'powerCut') return until('discarded');
   if (awaits === 'snapshot') return until('snapshotFailed');
   if (injected.kind === 'link')
-    return endedAt === null && hasTraffic(injected, evidence) ? undefined : awaits;
+    return endedAt === null && injected.links.some((link) => hasTraffic(link, evidence)) ? undefined : awaits;
   if (injected.kind !== 'disk') return undefined;
   switch (injected.fault.effect.kind) {
     case 'bitFlip':
@@ -64,10 +66,7 @@ function hasFilledDisk(
 }
 
 /** Followers exchange no messages. A lossy link must also have dropped one. */
-function hasTraffic(
-  { nodeId, fault }: InjectedFault & { kind: 'link' },
-  { before, statusOf }: Evidence,
-): boolean {
+function hasTraffic({ nodeId, fault }: PlacedLink, { before, statusOf }: Evidence): boolean {
   const dropped = (status: Evidence['before']): number =>
     status?.links.find(({ peer }) => peer === fault.peer)?.dropped ?? 0;
   if (fault.effect.kind === 'loss' && dropped(statusOf(nodeId)) === dropped(before)) return false;

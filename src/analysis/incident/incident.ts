@@ -4,6 +4,7 @@ import { profileOf, reports } from '../../../engine/protocol/control/engine-prof
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { type Action, type ActionRequest, isObserved } from '../model/action.ts';
 import { assess } from '../model/assessment.ts';
 import {
   type ClusterItem,
@@ -14,12 +15,14 @@ import {
 } from '../model/cluster-view.ts';
 import { isCovered } from '../model/covered-damage.ts';
 import { exitCause } from '../model/exit-cause.ts';
-import type { FaultAction, FaultObservation, IncidentSetup, InjectedFault } from '../model/fault-result.ts';
+import type { FaultObservation, IncidentSetup, InjectedFault } from '../model/fault-result.ts';
 import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
 import { isDown } from '../model/process-state.ts';
 import {
+  confirms,
   effectiveState,
+  faultsOf,
   followPartition,
   hasBegun,
   noteUse,
@@ -30,11 +33,8 @@ import type { Measurements } from './conclusion.ts';
 import { findPlace } from './fault-place.ts';
 import { firstTrigger, nextTrigger } from './fault-trigger.ts';
 import { trimObservations } from './observations.ts';
-import type { FaultOutcome } from './reports.ts';
 
 const LAG_MS_MIN = 150;
-/** A growing lag is updated at this interval, because each update is drawn and recorded. */
-const LAG_UPDATE_MS = 1000;
 /** A node whose disk has failed sends no status, so one that reports this long after a disk error has survived it. */
 const SURVIVAL_MS = 500;
 /** The rules of recovery events: a torn write at the end of the log, and damage to durable data. */
@@ -52,7 +52,7 @@ interface Recovery {
   startIndex?: number;
   /** The leader's commit index when the node was able to follow again. */
   target?: { index: number; term: number };
-  lag?: { seen: Observed<'lagging'>; entries: number; shownAt: number };
+  isLagging?: true;
   powerCut?: { seen: Observed<'discarded'>; lastIndex: number };
   detected?: Observed<'damageDetected'>;
   /** Its disk has failed, and its process has not exited yet. */
@@ -87,54 +87,61 @@ export class Incident {
     return this.#faults.length === 0;
   }
 
-  begin(faultId: number, action: FaultAction, view: ClusterView, at: number): TrackedFault {
+  /** Whether a fault of the action has been injected or is being injected. */
+  has({ id }: Action): boolean {
+    return this.#faults.some(({ fault }) => fault.actionId === id);
+  }
+
+  /** A failover has no `actionId`, and needs no `settle`. */
+  begin(action: ActionRequest, actionId: number | undefined, view: ClusterView, at: number): TrackedFault[] {
     // An incident that still waits for its verdict continues.
     this.endedAt = null;
-    const node = nodeIn(view, action.nodeId);
-    const lastIndex = lastIndexOf(node);
-    const before = node?.status;
-    // A successor may have been elected by the time that a fault is observed.
-    const wasLeader = action.observed
-      ? node !== undefined && wasLeaderAt(node, view, at)
-      : action.kind === 'failover' || leaderOf(view)?.process.nodeId === action.nodeId;
-    const fault: InjectedFault = { ...action, at, wasLeader, endedAt: null };
-    if (action.kind === 'disk' || action.kind === 'powerCut') fault.lastIndex = lastIndex;
-    if (action.kind === 'powerCut' && before?.injectedPlaces?.unsynced)
-      fault.place = before.injectedPlaces.unsynced;
-    const awaits = firstTrigger(fault);
-    if (awaits) fault.awaits = awaits;
-    const tracked = { faultId, fault, appliedAt: null, before, wasSeen: false };
-    this.#faults.push(tracked);
-    return tracked;
+    const begun = faultsOf(action).map((own): TrackedFault => {
+      const node = nodeIn(view, own.nodeId);
+      const before = node?.status;
+      // A successor may have been elected by the time that a fault is observed.
+      const wasLeader = isObserved(own)
+        ? node !== undefined && wasLeaderAt(node, view, at)
+        : own.kind === 'failover' || leaderOf(view)?.process.nodeId === own.nodeId;
+      const fault: InjectedFault = { ...own, actionId, at, wasLeader, endedAt: null };
+      if (own.kind === 'disk' || own.kind === 'powerCut') fault.lastIndex = lastIndexOf(node);
+      if (own.kind === 'powerCut' && before?.injectedPlaces?.unsynced)
+        fault.place = before.injectedPlaces.unsynced;
+      const awaits = firstTrigger(fault);
+      if (awaits) fault.awaits = awaits;
+      return { fault, appliedAt: null, before, wasSeen: false };
+    });
+    this.#faults.push(...begun);
+    if (actionId === undefined) for (const tracked of begun) this.#apply(tracked, at);
+    return begun;
   }
 
-  /** Takes the outcome of an injection, or null if it was rejected. Returns false for a fault of another incident. */
-  settle(faultId: number, outcome: FaultOutcome | null, at: number): boolean {
-    const tracked = this.#faults.find((each) => each.faultId === faultId);
-    if (tracked && outcome) this.#apply(tracked, outcome, at);
-    else this.#faults = this.#faults.filter((other) => other !== tracked);
-    return tracked !== undefined;
+  /** Takes an action that has ended, and drops the faults that were rejected. Returns false for one of another incident. */
+  settle(action: Action, at: number): boolean {
+    const own = this.#faults.filter(({ fault }) => fault.actionId === action.id);
+    const rejectedIds = action.outcome === 'failed' ? (action.failedNodeIds ?? action.nodeIds) : [];
+    for (const tracked of own.filter(({ appliedAt }) => appliedAt === null)) {
+      const { fault } = tracked;
+      if (rejectedIds.includes(fault.nodeId)) this.#faults = this.#faults.filter((each) => each !== tracked);
+      else this.#apply(tracked, at);
+      if (action.kind !== 'corrupt' || action.record === undefined) continue;
+      const { index, file, offsetBytes, outlook, batchEnd } = action.record;
+      Object.assign(fault, { index, place: { file, offsetBytes } }, outlook && { outlook });
+      tracked.batchEnd = batchEnd;
+    }
+    return own.length > 0;
   }
 
-  #apply(
-    tracked: TrackedFault,
-    { index, place, batchEnd, outlook, oldFiles, powerCut }: FaultOutcome,
-    at: number,
-  ): void {
-    const { fault } = tracked;
-    const { nodeId } = fault;
+  #apply(tracked: TrackedFault, at: number): void {
+    const { kind, nodeId } = tracked.fault;
     tracked.appliedAt = at;
     this.revision += 1;
-    if (fault.kind === 'corrupt' && index !== undefined) fault.index = index;
-    if (place) fault.place = place;
-    if (outlook) fault.outlook = outlook;
-    if (oldFiles) fault.oldFiles = oldFiles;
-    tracked.batchEnd ??= batchEnd;
-    if (fault.kind === 'wipe') {
+    if (kind === 'wipe') {
       this.#recovery(nodeId).wasWiped = true;
       delete this.#recovery(nodeId).powerCut;
     }
-    if (fault.kind !== 'powerCut') return;
+    if (kind !== 'powerCut') return;
+    const powerCut = this.#processes.get(nodeId)?.exit?.powerCut;
     const entries = powerCut?.isLossless ? 0 : null;
     const seen = this.#observe({ kind: 'discarded', nodeId, at, entries, bytes: powerCut?.bytes ?? null });
     if (powerCut && entries === null)
@@ -144,8 +151,10 @@ export class Incident {
   take(item: ClusterItem, view: View): void {
     if (item.type === 'process') this.#takeProcess(item.process, view);
     if (item.type === 'event') this.takeEvent(item.event);
+    if (item.type === 'nodeGone') this.#observe({ kind: 'left', nodeId: item.nodeId, at: view.at });
     for (const tracked of this.#faults) {
       const { fault, before } = tracked;
+      if (tracked.appliedAt === null && confirms(item, fault)) this.#apply(tracked, view.at);
       if (item.type === 'clusterAction' && item.action.ends?.includes(fault.actionId ?? 0))
         tracked.isRemoved = true;
       const place = findPlace(fault, before?.injectedPlaces, item);
@@ -318,7 +327,9 @@ export class Incident {
     recovery.hadIndex = Math.max(recovery.hadIndex, this.#processes.get(nodeId)?.damage?.index ?? 0);
     // The log can end before the corrupted entry, as with a torn batch, or after it, at a snapshot.
     const corrupted = this.#faults.flatMap(({ fault }) =>
-      fault.kind === 'corrupt' && fault.nodeId === nodeId && fault.endedAt === null ? fault.index : [],
+      fault.kind === 'corrupt' && fault.nodeId === nodeId && fault.endedAt === null
+        ? (fault.index ?? [])
+        : [],
     );
     const isAtDamage = corrupted.length === 0 || corrupted.includes(lastIndex + 1);
     if (detected && isAtDamage && lastIndex < recovery.hadIndex) detected.index ??= lastIndex + 1;
@@ -341,16 +352,8 @@ export class Incident {
       if (entries === 0 || lagMs < LAG_MS_MIN * (paceOf(view) ?? 1)) continue;
       if ((state !== 'running' && state !== 'paused') || !this.#isImpaired(nodeId)) continue;
       const recovery = this.#recovery(nodeId);
-      recovery.lag ??= {
-        seen: this.#observe({ kind: 'lagging', nodeId, at: now, entries }),
-        entries,
-        shownAt: now,
-      };
-      const { lag } = recovery;
-      lag.entries = Math.max(lag.entries, entries);
-      if (now - lag.shownAt < LAG_UPDATE_MS) continue;
-      lag.seen.entries = lag.entries;
-      lag.shownAt = now;
+      if (!recovery.isLagging) this.#observe({ kind: 'lagging', nodeId, at: now });
+      recovery.isLagging = true;
     }
   }
 
@@ -361,15 +364,14 @@ export class Incident {
   ): void {
     if (effectiveState(process) !== 'running' || status === null || recovery.isExiting) return;
     const { nodeId } = process;
-    const { lag, startIndex, hadIndex } = recovery;
-    if (lag !== undefined && this.#isImpaired(nodeId)) return;
+    const { isLagging, startIndex, hadIndex } = recovery;
+    if (isLagging && this.#isImpaired(nodeId)) return;
     const { currentTerm: term, commitIndex } = leader.raft;
     if (recovery.target?.term !== term) recovery.target = { term, index: commitIndex };
     const { raft, disk } = status;
     const follows = raft.currentTerm === term && raft.leaderId === leader.nodeId && raft.refetching === null;
     const storedIndex = reports(status, 'log') ? disk.syncedIndex : raft.lastApplied;
     if (!follows || Math.min(raft.commitIndex, storedIndex) < recovery.target.index) return;
-    if (lag !== undefined) lag.seen.entries = lag.entries;
     const to = Math.min(hadIndex, disk.syncedIndex);
     const wasDamaged = recovery.detected !== undefined || recovery.wasWiped;
     const bySnapshot = recovery.bySnapshot === true;
@@ -400,7 +402,8 @@ export class Incident {
       if (fault.endedAt !== null || fault.kind === 'corrupt') return false;
       if (fault.kind === 'partition')
         return fault.groups.some((side) => side.includes(fault.nodeId) && side.includes(nodeId));
-      return fault.nodeId === nodeId || (fault.kind === 'link' && fault.fault.peer === nodeId);
+      const peers = fault.kind === 'link' ? fault.links.map((link) => link.fault.peer) : [];
+      return fault.nodeId === nodeId || peers.includes(nodeId);
     });
   }
 
@@ -413,9 +416,7 @@ export class Incident {
     if (node === undefined) return false;
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;
     if (fault.kind !== 'disk' && fault.kind !== 'link') return effectiveState(node.process) !== 'running';
-    const isReported = [...node.disk, ...node.links].some(
-      ({ id, actionId }) => id === fault.fault.id && actionId === fault.actionId,
-    );
+    const isReported = [...node.disk, ...node.links].some(({ actionId }) => actionId === fault.actionId);
     tracked.wasSeen ||= isReported;
     // A node's reply can arrive before its report of the fault.
     const isEarly =

@@ -1,13 +1,8 @@
 // Computes `faultResult`, `failovers`, `outages` and `dataLoss` of the cluster view. Like the Raft core, it does no I/O and
 // reads no clock: each report advances its state, and returns the items to record, the reads to perform and the timers to set.
+import { type Action, type ActionRequest, isFaultAction, isObserved } from '../model/action.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import {
-  type DataLoss,
-  type FaultAction,
-  type FaultResult,
-  type FaultVerdict,
-  withLostKeys,
-} from '../model/fault-result.ts';
+import { type DataLoss, type FaultResult, type FaultVerdict, withLostKeys } from '../model/fault-result.ts';
 import { leaderOf } from '../model/leader.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
@@ -17,7 +12,7 @@ import { conclude } from './conclusion.ts';
 import { Failovers } from './failovers.ts';
 import { Incident } from './incident.ts';
 import { LossCheck } from './loss-check.ts';
-import type { FaultOutcome, Report, Request } from './reports.ts';
+import type { Report, Request } from './reports.ts';
 import { type Ledger, type LossCount, WriteLedger } from './write-ledger.ts';
 import { WriteStalls } from './write-stalls.ts';
 
@@ -27,8 +22,6 @@ export const LINGER_MS = 2000;
 const TICK_MS = 200;
 /** A longer time without a report, while that timer runs, shows that the app itself was suspended. */
 const SUSPENSION_MS_MIN = 700;
-/** The faults that the backend reports have IDs from 1. */
-const FAILOVER_FAULT_ID = 0;
 
 interface Current {
   id: number;
@@ -111,12 +104,8 @@ export class IncidentReducer {
       case 'view':
         this.#takeView(report.view, report.items);
         break;
-      case 'fault':
-        this.#failovers.takeFault(report.action);
-        if (!this.#begin(report.faultId, report.action)) return;
-        break;
-      case 'injected':
-        this.#settle(report.faultId, report.outcome);
+      case 'action':
+        if (!this.#takeAction(report.action)) return;
         break;
       case 'truncated':
         this.#truncate(report.lastIndex);
@@ -151,8 +140,8 @@ export class IncidentReducer {
     this.#lastFailoverId = failover.id;
     // A fault explains every failover of its incident. Any other failover has a result of its own.
     if (this.#current?.isFailover === false) return;
-    this.#begin(FAILOVER_FAULT_ID, { kind: 'failover', nodeId: failover.fromLeader });
-    this.#settle(FAILOVER_FAULT_ID, {});
+    this.#begin({ kind: 'failover', nodeIds: [failover.fromLeader] });
+    this.#current?.check.noteRisk();
   }
 
   #tick(): void {
@@ -177,8 +166,17 @@ export class IncidentReducer {
     this.commits = new CommitMark();
   }
 
+  /** Returns whether the action has changed the result. */
+  #takeAction(action: Action): boolean {
+    if (!isFaultAction(action)) return false;
+    const { id, at: _at, leaderId: _leaderId, ends: _ends, outcome, ...request } = action;
+    if (outcome !== 'running') return this.#settle(action);
+    this.#failovers.takeFault(request);
+    return this.#begin(request, id);
+  }
+
   /** Returns whether the fault is already part of the result. */
-  #begin(faultId: number, action: FaultAction): boolean {
+  #begin(action: ActionRequest, actionId?: number): boolean {
     const view = this.#view;
     if (view.step !== undefined) return false;
     if (this.#current?.isComplete) this.#close();
@@ -189,7 +187,7 @@ export class IncidentReducer {
       const isFailover = action.kind === 'failover';
       const incident = new Incident(view, incidentStartOf(view, at), !isFailover && view.lesson === null);
       // The nodes may have reacted before the fault was observed.
-      for (const item of action.observed || isFailover || incident.startedAt < at ? view.feed : [])
+      for (const item of isObserved(action) || isFailover || incident.startedAt < at ? view.feed : [])
         if (item.source === 'node' && item.at >= incident.startedAt) incident.takeEvent(item);
       this.#ledger.open?.();
       this.#stalls.beginIncident();
@@ -197,16 +195,18 @@ export class IncidentReducer {
       this.#current = { id: ++this.#incidents, incident, check, isFailover, isComplete: false };
     }
     this.#current.isDismissed = false;
-    return hasBegun(this.#current.incident.begin(faultId, action, view, at));
+    return this.#current.incident.begin(action, actionId, view, at).some(hasBegun);
   }
 
-  #settle(faultId: number, outcome: FaultOutcome | null): void {
-    if (!this.#current?.incident.settle(faultId, outcome, this.#now)) return;
+  /** Returns whether the action belongs to the incident. */
+  #settle(action: Action): boolean {
+    if (!this.#current?.incident.settle(action, this.#now)) return false;
     const { id, incident, check } = this.#current;
-    if (outcome !== null) check.noteRisk();
-    if (!incident.isEmpty) return;
+    if (incident.has(action)) check.noteRisk();
+    if (!incident.isEmpty) return true;
     this.#close();
     if (this.#view.faultResult?.id === id) this.#show(null);
+    return true;
   }
 
   /** Stops following the incident. Its last result stays in the view. */

@@ -1,24 +1,13 @@
 // The inputs of the incident reducer, and the requests that it returns to the backend.
-import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
-import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Action } from '../model/action.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import type { DataLoss, FaultAction } from '../model/fault-result.ts';
+import type { DataLoss } from '../model/fault-result.ts';
 import type { CommitMark } from './commit-mark.ts';
 import type { AcknowledgedWrite, LossCount, ReadBack } from './write-ledger.ts';
-
-/** What the supervisor has learned by injecting a fault. */
-export interface FaultOutcome {
-  /** The entry that was corrupted. */
-  index?: number;
-  place?: DiskPlace;
-  batchEnd?: number;
-  oldFiles?: string | null;
-  outlook?: DamageOutlook | undefined;
-  powerCut?: { lastIndex: number; bytes: number; isLossless: boolean } | null;
-}
 
 export interface WriteAttempt {
   /** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
@@ -48,10 +37,8 @@ export type Report =
   | { type: 'event'; event: NodeEvent }
   | { type: 'process'; process: ProcessView }
   | { type: 'acknowledged'; write: AcknowledgedWrite }
-  /** A fault is being injected, or was observed. */
-  | { type: 'fault'; faultId: number; action: FaultAction }
-  /** The injection has ended. `outcome` is null if it was rejected. */
-  | { type: 'injected'; faultId: number; outcome: FaultOutcome | null }
+  /** An action has begun or ended. */
+  | { type: 'action'; action: Action }
   /** Repair has discarded the entries after `lastIndex`. Its snapshot hides that from a read-back. */
   | { type: 'truncated'; lastIndex: number }
   /** A writer is about to remove its keys, so the read-back cannot wait. */

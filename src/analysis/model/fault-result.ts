@@ -5,10 +5,9 @@ import type { DamageOutlook } from '../../../engine/protocol/control/corruption-
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
-import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
-import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ActionDetails } from './action.ts';
 import type { ExitCause } from './exit-cause.ts';
 
 /**
@@ -56,30 +55,6 @@ export interface IncidentSetup {
 
 export const OBSERVATIONS_MAX = 60;
 
-/** What happened to a node. A power cut of all nodes is one fault for each node. */
-export type FaultAction = {
-  nodeId: NodeId;
-  /** Absent if no action explains the fault, and in older recordings. */
-  actionId?: number | undefined;
-  /** Set if no command explains the fault: the node stopped reporting (kind `pause`), or exited (kind `kill`). */
-  observed?: 'silence' | { code: number | null; signal: string | null };
-  /** Set if the exit was a leader's SIGKILL of itself at an armed kill point. */
-  killPoint?: KillPointReport;
-} & (
-  | { kind: 'kill' | 'stop' | 'pause' | 'powerCut' }
-  /** The leader `nodeId` was replaced without a known fault, as by a transfer. It is the only fault of its incident. */
-  | { kind: 'failover' }
-  /** `hadDiverged`: Heal all has emptied the node to repair it. */
-  | { kind: 'wipe'; hadDiverged?: true }
-  /** `fault.id` is a NamedDiskFault if the fault is predefined. */
-  | { kind: 'disk'; fault: DiskFault }
-  | { kind: 'corrupt'; index: number }
-  /** A link that is cut, slow or lossy. */
-  | { kind: 'link'; fault: LinkFault }
-  /** `nodeId` is the first node of the smallest group. */
-  | { kind: 'partition'; groups: readonly (readonly NodeId[])[] }
-);
-
 /** The event that makes a fault take effect. `call` is the file-system call that a custom fault selects. */
 export type FaultTrigger = 'write' | 'snapshot' | 'restart' | 'powerCut' | 'message' | 'call';
 
@@ -91,7 +66,11 @@ export function pendingFault(result: FaultResult | undefined): InjectedFault | u
   );
 }
 
-export type InjectedFault = FaultAction & {
+/** The progress of an action on one of its nodes. A partition is one fault, at the first node of its smallest group. */
+export type InjectedFault = ActionDetails & {
+  nodeId: NodeId;
+  /** Absent for a `failover`, and in older recordings. */
+  actionId?: number | undefined;
   at: number;
   /** Set until the fault has been triggered, and kept if it ends before that. Absent in older recordings. */
   awaits?: FaultTrigger;
@@ -103,8 +82,6 @@ export type InjectedFault = FaultAction & {
   place?: DiskPlace;
   /** Set if recovery does not treat the flipped bit as corruption. */
   outlook?: DamageOutlook;
-  /** The directory with a copy of a wiped node's files, if one was made. */
-  oldFiles?: string;
   /** Set if a partition has healed in part: the links that remain cut because of it. */
   remainingCuts?: readonly (readonly [NodeId, NodeId])[];
   /** For a disk fault or a power cut: the last entry that the node had reported before it. */
@@ -120,10 +97,9 @@ export type FaultObservation = { at: number; nodeId: NodeId } & (
   | { kind: 'alarmRaised' | 'alarmCleared'; alarm: Alarm }
   /** The leader `nodeId` began to transfer its leadership. */
   | { kind: 'leadershipTransfer'; to: NodeId }
-  | { kind: 'steppedDown' | 'snapshotFailed' }
+  /** `left`: the node was removed from the cluster. */
+  | { kind: 'steppedDown' | 'snapshotFailed' | 'lagging' | 'left' }
   | { kind: 'leaderElected'; term: number }
-  /** The follower fell behind. `entries` is the largest lag that was observed before it caught up. */
-  | { kind: 'lagging'; entries: number }
   /** The node removed entries that conflicted with the leader's log. */
   | { kind: 'truncated'; entries: number }
   | { kind: 'restarted' | 'resumed' }

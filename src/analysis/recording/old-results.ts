@@ -1,13 +1,35 @@
-// Completes the results that releases before 0.12.0 recorded without a phase, and after the reports that they cover. It is
-// part of upgrade.ts.
+// Converts the results of earlier releases. Those before 0.12.0 were recorded without a phase, and after the reports that they
+// cover. It is part of upgrade.ts.
+import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { conclude, type Measurements } from '../incident/conclusion.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import { electionsOf, type FaultResult, type WonElection } from '../model/fault-result.ts';
+import {
+  electionsOf,
+  type FaultResult,
+  type InjectedFault,
+  type WonElection,
+} from '../model/fault-result.ts';
 import { leaderOf } from '../model/leader.ts';
 import { sameJson } from '../reducer/reduce.ts';
 
 type Nodes = () => ClusterView['nodes'];
+
+type OldFault = InjectedFault & {
+  observed?: 'silence' | { code: number | null; signal: string | null };
+  killPoint?: KillPointReport;
+};
+
+/** Until 0.13.0, a result had its own kinds of faults: an observed fault was a kill or a pause, and a link fault had one link. */
+export function upgradeFault({ observed, killPoint, ...fault }: OldFault): InjectedFault {
+  if (killPoint) return { ...fault, kind: 'killAt', point: killPoint.point, index: killPoint.index };
+  if (observed === 'silence') return { ...fault, kind: 'silence' };
+  if (observed) return { ...fault, ...observed, kind: 'exit' };
+  if (fault.kind !== 'link' || !('fault' in fault)) return fault;
+  const { fault: link, ...rest } = fault;
+  return { ...rest, links: [{ nodeId: fault.nodeId, fault: link as LinkFault }] };
+}
 
 export class OldResults {
   /** The last result as it was recorded. Null if it has a phase. */

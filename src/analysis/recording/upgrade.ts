@@ -17,7 +17,7 @@ import { departureOf, withAccount } from '../timeline/fault-account.ts';
 import { OldActions, type OldPartition, withInferredActions } from './old-actions.ts';
 import { FailoverIncidents } from './old-failovers.ts';
 import { addCause } from './old-reasons.ts';
-import { OldResults } from './old-results.ts';
+import { OldResults, upgradeFault } from './old-results.ts';
 import { changedSilences } from './old-silences.ts';
 import type { Fields } from './row-object.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
@@ -51,6 +51,8 @@ export function upgradeLine(line: Fields): void {
   });
   view.samples = view.samples.map((sample) => ({ ...EMPTY_SAMPLE, ...sample }));
   if (view.faultResult) view.faultResult = upgradeResult(view.faultResult);
+  if (Array.isArray(view.results))
+    view.results = view.results.map((result) => ({ ...result, faults: result.faults.map(upgradeFault) }));
   view.lesson &&= withSummary(view.lesson);
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
@@ -93,9 +95,13 @@ function upgradeResult(result: OldResult): OldResult {
   const awaitsWrite = result.needsWrites && !result.faults.some(({ awaits }) => awaits);
   return {
     ...result,
-    faults: result.faults.map((fault) =>
-      awaitsWrite && fault.kind === 'disk' && fault.endedAt === null ? { ...fault, awaits: 'write' } : fault,
-    ),
+    faults: result.faults
+      .map(upgradeFault)
+      .map((fault) =>
+        awaitsWrite && fault.kind === 'disk' && fault.endedAt === null
+          ? { ...fault, awaits: 'write' }
+          : fault,
+      ),
     // A lost data directory had the cause `unusableData`.
     observations: result.observations.map((each) =>
       each.kind === 'exited' && each.cause === 'unusableData' ? { ...each, cause: exitCause(each) } : each,

@@ -5,6 +5,7 @@
 import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Action } from '../model/action.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
 import { type FaultPart, faultsIn, isCutPart, isRecordedCut } from '../model/fault.ts';
 import type { WonElection } from '../model/fault-result.ts';
@@ -48,6 +49,8 @@ export interface Episode {
   linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: the disk and link faults that began with it. */
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
+  /** Only for a fault: the action that has injected it, if that was recorded. */
+  action?: Action | undefined;
   /** Set if an action has removed the fault before it could end a process. */
   wasRemoved?: true;
 }
@@ -162,12 +165,18 @@ function episodeOf(
     to,
     items: inOrder,
     faults: 'parts' in of ? of.parts.filter((part) => !isDuplicate(part, of.parts)).map(nodeFaultsOf) : [],
+    ...('parts' in of && { action: actionIn(items, of.actionId) }),
     causedAt: ('winner' in of ? of.causedAt : undefined) ?? cause?.from,
     ...('winner' in of && of.isOvertaken && { isOvertaken: true }),
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
     isLost: 'winner' in of && (of.isLost || (to === null && items.some(isGivenUp))),
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
   };
+}
+
+function actionIn(items: readonly FeedItem[], actionId: number | undefined): Action | undefined {
+  return items.filter((item) => item.source === 'action').find(({ action }) => action.id === actionId)
+    ?.action;
 }
 
 /** Nodes of other programs, which tell no reason, may begin a term without asking a majority first. */

@@ -1,9 +1,11 @@
 // Reads the feed in order of time and sorts it into episodes, by what begins and what ends one.
+
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import { nodeTimingOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
+import { isMemberChange } from '../model/action.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-import { endOf, endsOf, type Fault } from '../model/fault.ts';
+import { endOf, endsOf, type Fault, type FaultPart, involves } from '../model/fault.ts';
 import { isSuspended } from '../model/process-state.ts';
 import { disablingFault } from './disabling-fault.ts';
 import { ElectionReader } from './election-reader.ts';
@@ -91,7 +93,11 @@ export class FeedReader {
     for (const item of loose) {
       const election = item.source === 'failover' ? this.#elections.ofGap(item.failover, item.at) : null;
       const home =
-        election ?? this.#effectOf(item) ?? this.#faultOfAlarm(item) ?? nearestDraft(item, this.#all);
+        election ??
+        this.#effectOf(item) ??
+        this.#faultOfAlarm(item) ??
+        this.#reconnectionOf(item) ??
+        nearestDraft(item, this.#all);
       (home ?? this.#ownEpisode(item)).items.push(item);
     }
     return this.#all.filter(({ items }) => items.length > 0);
@@ -273,9 +279,39 @@ export class FeedReader {
   /** Returns the episode that an action has begun, or else the fault that it has ended. */
   #effectOf(item: FeedItem): Draft | undefined {
     if (item.source !== 'action') return undefined;
+    const { kind, nodeIds } = item.action;
+    // A fault without a command is recorded just before the report of its process.
+    const isReport = ({ source, nodeId, id }: FeedItem): boolean =>
+      source === 'process' && nodeId === nodeIds[0] && id > item.id;
+    if (kind === 'exit' || kind === 'silence') return this.#outages.find(({ items }) => items.some(isReport));
+    if (isMemberChange(item.action) && item.action.outcome !== 'failed')
+      return this.#all.find((each) => each.kind === 'members' && (each.to ?? Infinity) >= item.at);
     const isCaused = ({ actionId }: FaultDraft | OutageDraft): boolean => actionId === item.action.id;
     const caused = this.#faults.find(isCaused) ?? this.#outages.find(isCaused);
     return caused ?? this.#faultsById.get(item.faults?.at(-1)?.id ?? 0);
+  }
+
+  /** A connection belongs to the latest outage or link fault that had interrupted it, however long the node has waited to retry. */
+  #reconnectionOf(item: FeedItem): Draft | undefined {
+    if (item.source !== 'node' || item.event.type !== 'peerConnected') return undefined;
+    const { at, nodeId } = item;
+    const { peer } = item.event;
+    const previous = this.#said.findLast(
+      (other) =>
+        other.source === 'node' &&
+        other.at < at &&
+        other.nodeId === nodeId &&
+        'peer' in other.event &&
+        other.event.peer === peer,
+    );
+    const isOnLink = (part: FaultPart): boolean => involves(part, nodeId) && involves(part, peer);
+    return [
+      ...this.#outages.filter(({ nodes }) => nodes.has(nodeId) || nodes.has(peer)),
+      ...this.#faults.filter(({ parts }) => parts.some(isOnLink)),
+    ]
+      .filter(({ from, to }) => from <= at && (previous?.at ?? from) <= (to ?? Infinity))
+      .sort((left, right) => left.from - right.from)
+      .at(-1);
   }
 
   /** An alarm about a disk belongs to the fault on that disk, whatever else is nearer in time. */

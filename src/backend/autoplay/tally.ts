@@ -53,6 +53,7 @@ export class Tally {
     if (item.type === 'clusterAction') {
       const { action } = item;
       if (!isFaultAction(action) || action.outcome !== 'done') return;
+      if (action.kind === 'wipe' && action.hadDiverged) return;
       this.#totals.faults += 1;
       if (KILLS.includes(action.kind) && action.nodeIds.includes(action.leaderId ?? 0))
         this.#totals.leadersKilled += 1;

@@ -1,24 +1,17 @@
 // Damages a node's files on request: corrupts a log record, or empties the data directory.
 
-import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { ActionLog } from './action-log.ts';
 import type { DamageTracker } from './damage-tracker.ts';
-import type { FaultInjection } from './fault-injection.ts';
 import type { NodeChanges } from './node-changes.ts';
 
 interface InjectionParts {
   cluster: LocalCluster;
   damage: DamageTracker;
-  faults: FaultInjection;
   changes: NodeChanges;
   actions: ActionLog;
-}
-
-function placeOf({ file, offsetBytes }: CorruptedRecord): DiskPlace {
-  return { file, offsetBytes };
 }
 
 export class DamageInjection {
@@ -30,7 +23,7 @@ export class DamageInjection {
   }
 
   async corruptRecord(node: ManagedNode, index: number | undefined, seed: number): Promise<CorruptedRecord> {
-    const { damage, faults, changes, actions } = this.#parts;
+    const { damage, changes, actions } = this.#parts;
     const { nodeId, name } = node;
     const flip = () =>
       changes.run(nodeId, async (mustGoOn) => {
@@ -40,13 +33,8 @@ export class DamageInjection {
         return flipped;
       });
     const request = { kind: 'corrupt', nodeIds: [nodeId] } as const;
-    const inject = (actionId: number): Promise<CorruptedRecord> =>
-      faults.run({ kind: 'corrupt', nodeId, actionId, index: index ?? 0 }, flip, (done) => ({
-        ...done,
-        place: placeOf(done),
-      }));
     return actions
-      .run(request, inject, ({ batchEnd: _, ...record }) => ({
+      .run(request, flip, (record) => ({
         ...request,
         record: { ...record, wasRunning: node.alive },
       }))
@@ -56,7 +44,7 @@ export class DamageInjection {
   }
 
   async wipe(node: ManagedNode): Promise<void> {
-    const { cluster, damage, faults, changes, actions } = this.#parts;
+    const { cluster, damage, changes, actions } = this.#parts;
     const { nodeId } = node;
     this.#requireIntactMajority(node);
     this.#beingWiped.add(node);
@@ -69,11 +57,7 @@ export class DamageInjection {
         node.noteWiped();
         damage.wiped(nodeId);
       });
-    await actions
-      .run({ kind: 'wipe', nodeIds: [nodeId] }, (actionId) =>
-        faults.run({ kind: 'wipe', nodeId, actionId }, wipe),
-      )
-      .finally(() => this.#beingWiped.delete(node));
+    await actions.run({ kind: 'wipe', nodeIds: [nodeId] }, wipe).finally(() => this.#beingWiped.delete(node));
   }
 
   /** Throws unless a majority keeps its data when `node` is wiped. */

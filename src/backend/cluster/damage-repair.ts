@@ -6,8 +6,9 @@ import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
 import { describeChoices, describeDiscarded, recoverCommand } from '../../shared/history-conflict.ts';
+import type { ActionLog } from './action-log.ts';
 import type { DamageTracker } from './damage-tracker.ts';
-import type { FaultInjection, FaultListener } from './fault-injection.ts';
+import type { FaultListener } from './fault-injection.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 
 const CATCH_UP_MS_MAX = 60_000;
@@ -25,7 +26,7 @@ interface RepairParts {
   supervisor: {
     readonly nodeIds: readonly NodeId[];
     readonly timing: Timing;
-    readonly faults: Pick<FaultInjection, 'run'>;
+    readonly actions: ActionLog;
     readonly stepper: { readonly isOn: boolean };
     restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void>;
   };
@@ -140,7 +141,7 @@ export class DamageRepair {
     if (!this.#canElect()) throw new Error(NO_MAJORITY);
     if (!this.#canElect(nodeId)) await this.saveState(node);
     if (!this.#hasDiverged(node)) return supervisor.restart(nodeId);
-    const discard = async (): Promise<string | null> => {
+    const discard = async (): Promise<void> => {
       const copy = await cluster.folder.keepCopy(nodeId);
       const link = cluster.folder.describeUnlink?.(nodeId);
       cluster.folder.wipe(nodeId);
@@ -149,13 +150,10 @@ export class DamageRepair {
       const report = `Discarded the diverged log of ${name}${link ? `; ${link}` : ''}${copy === null ? '' : `; a copy is in ${copy}`}`;
       this.discardedLogs = [...this.discardedLogs, report];
       listener.onRemark(report, nodeId, { isNotable: true });
-      return copy;
     };
-    await supervisor.restart(nodeId, async () => {
-      await supervisor.faults.run({ kind: 'wipe', nodeId, hadDiverged: true }, discard, (oldFiles) => ({
-        oldFiles,
-      }));
-    });
+    await supervisor.restart(nodeId, () =>
+      supervisor.actions.run({ kind: 'wipe', nodeIds: [nodeId], hadDiverged: true }, discard),
+    );
   }
 
   /** Waits until a leader has compared its history with every member's, because only that reveals a divergence. [L12] */

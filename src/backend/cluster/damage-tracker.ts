@@ -3,12 +3,11 @@
 
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeDamage, PowerCutLoss } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { isCovered } from '../../analysis/model/covered-damage.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
-import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
 
 type UnreadDamage = { damage: NodeDamage & { place: DiskPlace }; batchEnd: number };
 

@@ -1,17 +1,12 @@
-// Applies and removes the disk and link faults of the supervisor's nodes, and reports every fault that is injected. An
-// action sends its requests to all of its nodes before it waits for any. Each node therefore executes the actions in their
-// order, and a stuck node delays no other.
+// Applies and removes the faults of the supervisor's nodes. An action sends its requests to all of its nodes before it waits for
+// any. Each node therefore executes the actions in their order, and a stuck node delays no other.
 
-import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { FaultOutcome } from '../../analysis/incident/reports.ts';
 import type { Action, ActionRequest, PlacedLink } from '../../analysis/model/action.ts';
-import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
-import type { ActionLog } from './action-log.ts';
-import { throwFailures } from './error-text.ts';
+import { type ActionLog, onEach } from './action-log.ts';
 import {
   atOtherEnd,
   canApplyFault,
@@ -29,8 +24,6 @@ export interface FaultListener extends Pick<ManagedNodeListener, 'onRemark'> {
   onAction?(action: Action): void;
   /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
   onTruncated?(lastIndex: number): void;
-  /** Called right before a fault is injected, or when one is observed. `outcome` rejects if the fault is refused. */
-  onFault?(action: FaultAction, outcome: Promise<FaultOutcome>): void;
 }
 
 interface Members {
@@ -60,76 +53,33 @@ interface Change {
 export class FaultInjection {
   readonly #members: Members;
   readonly #node: (nodeId: NodeId) => ManagedNode;
-  readonly #listener: FaultListener;
 
   /** `node` throws for a node that the app does not manage. */
-  constructor(members: Members, node: (nodeId: NodeId) => ManagedNode, listener: FaultListener) {
+  constructor(members: Members, node: (nodeId: NodeId) => ManagedNode) {
     this.#members = members;
     this.#node = node;
-    this.#listener = listener;
-  }
-
-  /** Runs `work`, which injects the fault, and reports the fault and its outcome. */
-  run<T>(action: FaultAction, work: () => Promise<T>, learn?: (result: T) => FaultOutcome): Promise<T> {
-    let settle: (outcome: Promise<FaultOutcome>) => void = () => {};
-    const outcome = new Promise<FaultOutcome>((resolve) => {
-      settle = resolve;
-    });
-    // The caller receives the error.
-    outcome.catch(() => undefined);
-    this.#listener.onFault?.(action, outcome);
-    try {
-      const done = work();
-      settle(done.then((result) => learn?.(result) ?? {}));
-      return done;
-    } catch (error) {
-      settle(Promise.reject(error));
-      throw error;
-    }
-  }
-
-  /** Reports a silence, or an exit that no command or injected fault explains. `before` is the previous report. */
-  observe(
-    { nodeId, state, exit, silentSince, actionId }: ProcessView,
-    before: ProcessView | undefined,
-  ): void {
-    if (before === undefined || !this.#members.nodeIds.includes(nodeId)) return;
-    if (silentSince !== undefined && before.silentSince === undefined) {
-      this.#listener.onFault?.({ kind: 'pause', nodeId, observed: 'silence' }, Promise.resolve({}));
-      this.#listener.onRemark(`n${nodeId} became unresponsive`, nodeId);
-    }
-    if (state !== 'crashed' || before.state === 'crashed' || exit === null || this.#node(nodeId).ending)
-      return;
-    const { code, signal, killPoint } = exit;
-    // The command that starts a node reports a failed start.
-    const mayFail = before.state === 'starting' || this.#node(nodeId).diskFailure?.isInjected;
-    if (mayFail && signal === null && code !== ExitCode.stopped) return;
-    const action: FaultAction = {
-      kind: 'kill',
-      nodeId,
-      observed: { code, signal },
-      ...(killPoint && { killPoint, actionId }),
-    };
-    this.#listener.onFault?.(action, Promise.resolve({}));
   }
 
   /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
   cutPower(node: ManagedNode, seed: number | null): Promise<void> {
     node.mustAnswer();
     const request = { kind: 'powerCut', nodeIds: [node.nodeId], seed } as const;
-    return this.#members.actions.run(request, (actionId) => this.#cutPower(node, seed, actionId));
+    return this.#members.actions.run(request, () => node.cutPower(seed));
   }
 
   /** A paused node is resumed so that it can discard its data. With a seed, it is killed and keeps all of it, as an unresponsive node does. */
   async cutPowerOfAll(nodes: readonly ManagedNode[], seed: number | null): Promise<void> {
     if (nodes.length === 0) throw new Error('No node is running.');
     const nodeIds = nodes.map(({ nodeId }) => nodeId);
-    await this.#members.actions.run({ kind: 'powerCut', nodeIds, seed }, (actionId) =>
-      onEach(nodes, async (node) => {
-        if (seed === null && node.view.state === 'paused') node.resume();
-        if (node.view.state === 'running' && node.view.silentSince === undefined)
-          return this.#cutPower(node, seed === null ? null : seed + node.nodeId, actionId);
-        return this.#kill(node, actionId);
+    const canCut = ({ view }: ManagedNode): boolean =>
+      view.silentSince === undefined &&
+      (view.state === 'running' || (view.state === 'paused' && seed === null));
+    const killedIds = nodes.filter((node) => !canCut(node)).map(({ nodeId }) => nodeId);
+    await this.#members.actions.run({ kind: 'powerCut', nodeIds, seed, killedIds }, () =>
+      onEach(nodes, (node) => {
+        if (killedIds.includes(node.nodeId)) return kill(node);
+        if (node.view.state === 'paused') node.resume();
+        return node.cutPower(seed === null ? null : seed + node.nodeId);
       }),
     );
   }
@@ -140,42 +90,24 @@ export class FaultInjection {
     for (const node of nodes) node.mustBeAlive();
     const pids = nodes.map(({ view }) => view.pid);
     const request = { kind: 'kill', nodeIds, pids, isSimulated: nodes[0]?.view.isSimulated } as const;
-    return this.#members.actions.run(request, (actionId) =>
-      onEach(nodes, (node) => this.#kill(node, actionId)),
-    );
+    return this.#members.actions.run(request, () => onEach(nodes, kill));
   }
 
   async pause(nodeIds: readonly NodeId[]): Promise<void> {
     const nodes = nodeIds.map(this.#node);
     const bySignal = nodes.some(({ pausesBySignal }) => pausesBySignal);
-    await this.#members.actions.run({ kind: 'pause', nodeIds, bySignal }, (actionId) =>
-      onEach(nodes, (node) =>
-        this.run({ kind: 'pause', nodeId: node.nodeId, actionId }, () => {
-          node.pause();
-          return node.untilPaused();
-        }),
-      ),
+    await this.#members.actions.run({ kind: 'pause', nodeIds, bySignal }, () =>
+      onEach(nodes, (node) => {
+        node.pause();
+        return node.untilPaused();
+      }),
     );
   }
 
   stop(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     node.mustBeAlive();
-    return this.#members.actions.run({ kind: 'stop', nodeIds: [nodeId] }, (actionId) =>
-      this.run({ kind: 'stop', nodeId, actionId }, () => node.stop()),
-    );
-  }
-
-  #kill(node: ManagedNode, actionId: number): Promise<void> {
-    return this.run({ kind: 'kill', nodeId: node.nodeId, actionId }, () => {
-      node.kill();
-      return node.gone();
-    });
-  }
-
-  #cutPower(node: ManagedNode, seed: number | null, actionId: number): Promise<void> {
-    const learn = (): FaultOutcome => ({ powerCut: node.lastPowerCut });
-    return this.run({ kind: 'powerCut', nodeId: node.nodeId, actionId }, () => node.cutPower(seed), learn);
+    return this.#members.actions.run({ kind: 'stop', nodeIds: [nodeId] }, () => node.stop());
   }
 
   /** Replaces an active fault with the same ID. */
@@ -188,12 +120,10 @@ export class FaultInjection {
       onEach(nodes, (node) => {
         const fault = { ...asked, actionId };
         const isOnlyFault = node.faults.disk.every(({ id }) => id === fault.id);
-        const apply = (): Promise<void> =>
-          this.#change(node, { disk: [fault] }, actionId).catch((error: unknown) => {
-            // A node's only fault can end the process before its reply is delivered.
-            if (!isOnlyFault || !node.diskFailure?.isInjected) throw error;
-          });
-        return this.run({ kind: 'disk', nodeId: node.nodeId, actionId, fault }, apply);
+        return this.#change(node, { disk: [fault] }, actionId).catch((error: unknown) => {
+          // A node's only fault can end the process before its reply is delivered.
+          if (!isOnlyFault || !node.diskFailure?.isInjected) throw error;
+        });
       }),
     );
   }
@@ -207,9 +137,7 @@ export class FaultInjection {
       fault: { ...fault, effect: paced(fault.effect, timing) },
     }));
     const nodeIds = [...new Set(links.map(({ nodeId }) => nodeId))];
-    await this.#setLinks({ kind: 'link', nodeIds, links }, links, { isStored }, (actionId, done) =>
-      Promise.all(own.map((link) => this.run({ kind: 'link', ...link, actionId }, done))),
-    );
+    await this.#setLinks({ kind: 'link', nodeIds, links }, links, { isStored });
   }
 
   /** Cuts every link between nodes of different groups, and removes the faults that `removes` selects. */
@@ -224,21 +152,14 @@ export class FaultInjection {
       .map((cut) => fromRunningEnd(cut, this.#members.processes(), outsiders))
       .map(({ nodeId, peer }) => this.#atOwnEnd(nodeId, cutLink(peer)));
     const sides = sidesOf(groups, all);
-    const [first = 0] = sides.toSorted((a, b) => a.length - b.length).flat();
-    await this.#setLinks(
-      { kind: 'partition', nodeIds: sides.flat(), groups: sides },
-      cuts,
-      options,
-      (actionId, done) => this.run({ kind: 'partition', nodeId: first, actionId, groups: sides }, done),
-    );
+    await this.#setLinks({ kind: 'partition', nodeIds: sides.flat(), groups: sides }, cuts, options);
   }
 
-  /** Runs an action that adds `links`. `track` reports its faults, and calls `apply` to inject them. */
+  /** Runs an action that adds `links`. */
   async #setLinks(
     request: ActionRequest,
     links: readonly PlacedLink[],
     { isStored = false, removes = () => false }: Pick<Change, 'isStored' | 'removes'>,
-    track: (actionId: number, apply: () => Promise<void>) => Promise<unknown>,
   ): Promise<void> {
     for (const { nodeId, fault } of links) {
       if (fault.peer === nodeId) throw new Error('A link fault needs two different nodes.');
@@ -266,11 +187,7 @@ export class FaultInjection {
         );
         return this.#change(node, { links: own, removes, takesOver, isStored }, actionId);
       };
-      let applied: Promise<void> | undefined;
-      return track(actionId, () => {
-        applied ??= onEach(nodes, change);
-        return applied;
-      });
+      return onEach(nodes, change);
     });
   }
 
@@ -395,12 +312,9 @@ export class FaultInjection {
   }
 }
 
-/** Starts `work` on all nodes before it waits for any, and rejects with all failures. */
-async function onEach(
-  nodes: readonly ManagedNode[],
-  work: (node: ManagedNode) => Promise<unknown>,
-): Promise<void> {
-  throwFailures(await Promise.allSettled(nodes.map(async (node) => work(node))));
+function kill(node: ManagedNode): Promise<void> {
+  node.kill();
+  return node.gone();
 }
 
 function isFullCut(fault: DiskFault | LinkFault): fault is LinkFault {

@@ -310,6 +310,15 @@ export class MemberChanges {
     steps: (work: Work) => Promise<void>,
   ): Promise<void> {
     this.mustBeIdle('Only one membership change can run at a time');
+    const request = { kind: `${kind}Member`, nodeIds: [nodeId] } as const;
+    await this.#options.supervisor.actions.run(request, () => this.#perform(nodeId, kind, steps));
+  }
+
+  async #perform(
+    nodeId: NodeId,
+    kind: MemberChangeView['kind'],
+    steps: (work: Work) => Promise<void>,
+  ): Promise<void> {
     const since = this.#options.now();
     const work: Work = { nodeId, kind, since, stage: 'starting', cancelled: null, ended: Promise.resolve() };
     this.#work = work;
@@ -324,7 +333,6 @@ export class MemberChanges {
       const isGone = this.#process(nodeId) === undefined;
       if (isGone || work.cancelled !== null) this.#stage(work, 'done');
       else this.#tell(work, failure);
-      this.#options.onRemark(`Could not ${kind} n${nodeId}: ${failure}`, isGone ? null : nodeId);
       throw new Error(failure);
     } finally {
       this.#work = null;

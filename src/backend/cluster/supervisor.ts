@@ -78,7 +78,7 @@ export class Supervisor {
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
-    this.faults = new FaultInjection(this, (nodeId) => this.#node(nodeId), options.listener);
+    this.faults = new FaultInjection(this, (nodeId) => this.#node(nodeId));
     this.stepper = new Stepper({
       cluster: () => this.#cluster,
       isOn: options.setRules !== undefined,
@@ -96,15 +96,15 @@ export class Supervisor {
     });
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
-      this.actions.recordKillPoint(process);
+      const node = this.#nodes.find(({ nodeId }) => nodeId === process.nodeId);
+      this.actions.observe(process, node);
       this.stepper.processChanged(process);
       this.#report(process);
       this.killPoints.processChanged(process);
       void this.network.endObsolete(process.nodeId);
       if (process.state !== 'crashed') return;
-      const node = this.#nodes.find(({ nodeId }) => nodeId === process.nodeId);
       if (process.exit?.code === ExitCode.powerCut || node?.isLosingPower)
-        this.#damage.powerCut(process.nodeId, node?.lastPowerCut ?? null);
+        this.#damage.powerCut(process.nodeId, process.exit?.powerCut ?? null);
     };
     const onStatus = (status: NodeStatus): void => {
       this.#damage.observe(status);
@@ -125,7 +125,6 @@ export class Supervisor {
     const parts = { cluster: this.#cluster, damage: this.#damage, listener: options.listener };
     this.#injection = new DamageInjection({
       ...parts,
-      faults: this.faults,
       changes: this.#changes,
       actions: this.actions,
     });
@@ -478,8 +477,7 @@ export class Supervisor {
   }
 
   #report(process: ProcessView): void {
-    const isEnding = this.#nodes.some(({ nodeId, ending }) => ending && nodeId === process.nodeId);
-    const report = this.actions.withCause(withTiming(process, this.#timing), isEnding);
+    const report = this.actions.withCause(withTiming(process, this.#timing));
     this.#options.listener.onProcess(this.#withFaults(report));
   }
 }

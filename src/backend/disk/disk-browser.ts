@@ -11,7 +11,7 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { RecoveryReport } from '../../../engine/protocol/control/recovery-report.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { FaultAction } from '../../analysis/model/fault-result.ts';
+import type { Action } from '../../analysis/model/action.ts';
 import type { ClusterHost, DirectoryReader } from '../../cluster/local/cluster-host.ts';
 import { settingsOf } from '../../cluster/local/node-settings.ts';
 import type { DiskView } from '../../shared/disk-view.ts';
@@ -87,11 +87,12 @@ export class DiskBrowser {
     else this.#invalidate(process.nodeId);
   }
 
-  observeFault(action: FaultAction, outcome: Promise<unknown>): void {
-    if (action.kind === 'disk' && action.fault.effect.kind === 'lyingSync')
-      this.#lyingDisks.add(action.nodeId);
-    const invalidate = (): void => this.#invalidate(action.nodeId);
-    if (action.kind === 'corrupt') outcome.then(invalidate, invalidate);
+  observeAction(action: Action): void {
+    const isLie = action.kind === 'disk' && action.fault.effect.kind === 'lyingSync';
+    for (const nodeId of action.nodeIds) {
+      if (isLie && action.outcome === 'running') this.#lyingDisks.add(nodeId);
+      if (action.kind === 'corrupt' && action.outcome !== 'running') this.#invalidate(nodeId);
+    }
   }
 
   remove(nodeId: NodeId): void {

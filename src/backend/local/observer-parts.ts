@@ -89,25 +89,24 @@ export function createObserverParts(
   const tape = createTape(platform.recordings, options.history, { judge, recorder });
   if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder, supervisor);
   const listener = pictureListener({ recorder, tracker: faults, clients });
-  events.on('process', (process) => {
-    // As with a command, the incident begins while the view still shows the node before its fault.
-    const before = recorder.view().nodes.find((node) => node.process.nodeId === process.nodeId);
-    supervisor.faults.observe(process, before?.process);
-    listener.onProcess(process);
-  });
+  events.on('process', listener.onProcess);
   events.on('status', listener.onStatus);
   events.on('events', listener.onEvents);
   events.on('gone', listener.onGone);
   events.on('notice', recorder.notice);
-  events.on('action', (action) => recorder.add({ type: 'clusterAction', action }));
-  events.on('fault', (action, outcome) => faults.inject(action, outcome));
+  events.on('action', (action) => {
+    recorder.add({ type: 'clusterAction', action });
+    faults.report({ type: 'action', action });
+  });
   events.on('truncated', (lastIndex) => faults.report({ type: 'truncated', lastIndex }));
   recorder.reviewer = faults;
   const hasEntries = profile.unsupported.entries === undefined;
   const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
   events.on('events', (reported) => writes?.takeEvents(reported));
   events.on('status', (status) => writes?.takeStatus(status));
-  events.on('fault', ({ killPoint }) => killPoint && writes?.takeKillPoint(killPoint));
+  events.on('process', ({ state, exit }) => {
+    if (state === 'crashed' && exit?.killPoint) writes?.takeKillPoint(exit.killPoint);
+  });
   const requests = new RequestLog(() => recorder.add({ type: 'firstRequest' }));
   events.on('events', (reported) => requests.takeEvents(reported));
   events.on('status', (status) => requests.takeStatus(status));
@@ -126,8 +125,9 @@ function deferDrawingDuringFailovers(
   const defer = (nodeId: NodeId): void => {
     if (!supervisor.isResetting) recorder.windows.defer(() => recorder.view(), nodeId);
   };
-  events.on('fault', ({ kind, nodeId }) => {
-    if (kind === 'kill' || kind === 'powerCut' || kind === 'wipe') defer(nodeId);
+  events.on('action', ({ kind, nodeIds, outcome }) => {
+    const isFatal = kind === 'kill' || kind === 'powerCut' || kind === 'wipe';
+    if (isFatal && outcome === 'running') for (const nodeId of nodeIds) defer(nodeId);
   });
   // A leader can also die without a command. Its followers usually notice that before its parent does.
   events.on('events', (reported) => {

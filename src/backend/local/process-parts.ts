@@ -2,9 +2,7 @@
 
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { FaultOutcome } from '../../analysis/incident/reports.ts';
 import type { Action } from '../../analysis/model/action.ts';
-import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
@@ -25,8 +23,6 @@ export type ProcessEvents = Emitter<{
   /** An action has begun or ended. */
   action: [action: Action];
   truncated: [lastIndex: number];
-  /** A fault is about to be injected. `outcome` rejects if it is refused. */
-  fault: [action: FaultAction, outcome: Promise<FaultOutcome>];
   /** A reset has killed all nodes and emptied their directories. No node of the new cluster has started yet. */
   cluster: [clusterId: string];
 }>;
@@ -71,7 +67,6 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
       ...(PROFILES[folder.engine].unsupported.members === undefined ? outsiders.ofOwnNodes : nodes),
       onRemark: (text, nodeId, options) => events.emit('notice', text, nodeId, options),
       onAction: (action) => events.emit('action', action),
-      onFault: (action, outcome) => events.emit('fault', action, outcome),
       onTruncated: (lastIndex) => events.emit('truncated', lastIndex),
       onCluster: (clusterId) => events.emit('cluster', clusterId),
     },
@@ -79,7 +74,7 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
   const disks = new DiskBrowser(host, () => supervisor.processes());
   events.on('process', (process) => disks.observeProcess(process));
   events.on('status', (status) => disks.observeStatus(status));
-  events.on('fault', (action, outcome) => disks.observeFault(action, outcome));
+  events.on('action', (action) => disks.observeAction(action));
   events.on('gone', (nodeId) => disks.remove(nodeId));
   return { events, supervisor, outsiders, disks };
 }

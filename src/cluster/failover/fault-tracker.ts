@@ -3,16 +3,9 @@
 import { type Timer, unref } from '../../../engine/client/timer.ts';
 import type { CommitMark } from '../../analysis/incident/commit-mark.ts';
 import { IncidentReducer } from '../../analysis/incident/reducer.ts';
-import type {
-  FaultOutcome,
-  ProbeReply,
-  Report,
-  Request,
-  TimerName,
-} from '../../analysis/incident/reports.ts';
+import type { ProbeReply, Report, Request, TimerName } from '../../analysis/incident/reports.ts';
 import type { Ledger, LossCount, ReadBack } from '../../analysis/incident/write-ledger.ts';
 import type { ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
-import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import { momentOf } from '../../analysis/model/recording-line.ts';
 
 /** These events are frequent, and do not change a result. */
@@ -58,7 +51,6 @@ export class FaultTracker {
   readonly #options: FaultTrackerOptions;
   readonly #reducer: IncidentReducer;
   readonly #timers = new Map<TimerName, Timer>();
-  #faults = 0;
   #reading: Promise<void> | undefined;
   #isClosed: boolean;
 
@@ -105,15 +97,6 @@ export class FaultTracker {
       last && this.isDecisive(last) ? reportTimeOf(last, view) : undefined,
     );
     this.#options.store?.(this.#options.view(), this.#reducer.commits.entry);
-  }
-
-  /** Call this as the fault is being injected or observed. `injection` rejects if the fault is rejected. */
-  inject(action: FaultAction, injection: Promise<FaultOutcome>): void {
-    const faultId = ++this.#faults;
-    this.report({ type: 'fault', faultId, action });
-    const settle = (outcome: FaultOutcome | null): void =>
-      this.report({ type: 'injected', faultId, outcome });
-    injection.then(settle, () => settle(null));
   }
 
   /** Reads the incident's writes back now, unless the cluster has no leader. */

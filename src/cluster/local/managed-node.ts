@@ -22,7 +22,7 @@ import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ProcessEnd } from './node-launcher.ts';
 import { NodeRequests, REPLY_MS_MAX } from './node-requests.ts';
-import { type PowerCutLoss, powerCutLoss } from './power-cut-report.ts';
+import { powerCutLoss } from './power-cut-report.ts';
 import { SilenceWatch } from './silence-watch.ts';
 import { nodeLeadOf, wallClockMs } from './wall-clock.ts';
 
@@ -71,8 +71,6 @@ interface Watcher {
 }
 
 export class ManagedNode {
-  /** What a power cut discarded when the last process exited, or null if it reported none. */
-  lastPowerCut: PowerCutLoss | null = null;
   /** Whether a power cut is in progress. It may have discarded data even if a signal then ends the process. */
   isLosingPower = false;
   /** The disk failure because of which the latest process is exiting or has exited. */
@@ -390,7 +388,6 @@ export class ManagedNode {
   #ended(end: ProcessEnd): void {
     // The last reports are missing if this process was too busy to read them in time.
     if (end.code === ExitCode.diskFailed) this.#diskFailed(end.errorTail, wallClockMs());
-    this.lastPowerCut = powerCutLoss(end.errorTail);
     this.#process = null;
     this.#status = null;
     const lastingIds = this.faults.links.map(({ id }) => id);
@@ -409,7 +406,8 @@ export class ManagedNode {
     // Its peers notice before the system tells its parent.
     const { code, killPoint } = end;
     const at = killPoint?.at ?? this.#struckAt ?? this.#killed?.at ?? wallClockMs();
-    const exit = { code, signal, reason, at, ...(killPoint && { killPoint }) };
+    const powerCut = powerCutLoss(end.errorTail);
+    const exit = { code, signal, reason, at, ...(killPoint && { killPoint }), ...(powerCut && { powerCut }) };
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
     this.#requests.processExited(reason);
     // With a purpose all nodes end, and perhaps their cluster.

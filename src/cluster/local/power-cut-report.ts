@@ -1,6 +1,8 @@
 // Reads the report that a node logs as its last line when its power is cut.
+
 import * as z from 'zod';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
+import type { PowerCutLoss } from '../../../engine/protocol/control/process-view.ts';
 import { lastErrorLine } from './exit-reason.ts';
 
 const report = z.object({
@@ -9,15 +11,6 @@ const report = z.object({
   lastIndex: z.number(),
   syncedIndex: z.number(),
 });
-
-export interface PowerCutLoss {
-  /** The node's last log index at the power cut, including entries that were only in memory. */
-  lastIndex: number;
-  /** The number of written bytes that were discarded. */
-  bytes: number;
-  /** Whether every entry had been synced and nothing on disk was discarded. */
-  isLossless: boolean;
-}
 
 /** Returns null if the output has no report. */
 export function powerCutLoss(errorTail: string): PowerCutLoss | null {

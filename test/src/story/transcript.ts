@@ -15,7 +15,7 @@ import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { HeadlessWindow } from '../window/headless-window.ts';
-import { whyContext } from '../window/texts.ts';
+import { whyContext, whyOf } from '../window/texts.ts';
 import { inVirtualTime } from '../window/virtual-time.ts';
 import { diskTexts, menuNotes, withRealNodes } from './disk-texts.ts';
 
@@ -96,8 +96,8 @@ function joined(parts: readonly { label: string; value: string }[]): string {
 }
 
 function resultText(view: ClusterView): string {
-  const { headline, figures, warning, story } = stripOf(view);
-  return section(`Result: ${headline}`, [joined(figures), warning, story.join(' ')]);
+  const { headline, figures, warning } = stripOf(view);
+  return section(`Result: ${headline}`, [joined(figures), warning, ...whyOf(view)]);
 }
 
 /** Returns the title of Logs beside the cards' Lag, while a node is hindered. */

@@ -9,6 +9,7 @@ import type { HeadlessWindow } from './headless-window.ts';
 
 export type OutsideFault = 'kill' | 'freeze';
 
+const KINDS = { kill: 'exit', freeze: 'silence' };
 /** The time within which the window must show each fault. */
 const NOTICE_MS = { kill: 300, freeze: 4000 };
 /** A fault is dated to the node's last report, which can be this much older. */
@@ -42,7 +43,8 @@ export class OutsideFaults {
       );
       window.assert(15, fault === 'kill' || isUnresponsive, `n${nodeId} is frozen, but not unresponsive`);
       const isReported = view.faultResult?.faults.some(
-        (each) => each.nodeId === nodeId && each.observed && each.at >= at - REPORT_MS && !each.endedAt,
+        (each) =>
+          each.nodeId === nodeId && each.kind === KINDS[fault] && each.at >= at - REPORT_MS && !each.endedAt,
       );
       window.assert(15, isReported === true, `no incident reports the ${fault} of n${nodeId}`);
     }
@@ -63,12 +65,12 @@ export class OutsideFaults {
 
   /** No command and no injected fault may count as an outside fault. */
   check(window: HeadlessWindow): void {
-    for (const { nodeId, observed, at } of window.view.faultResult?.faults ?? []) {
-      const fault = observed === 'silence' ? 'freeze' : 'kill';
+    for (const { nodeId, kind, at } of window.view.faultResult?.faults ?? []) {
+      if (!Object.values(KINDS).includes(kind)) continue;
       const isReal = this.#faults.some(
-        (each) => each.fault === fault && each.nodeId === nodeId && Math.abs(each.at - at) <= REPORT_MS,
+        (each) => KINDS[each.fault] === kind && each.nodeId === nodeId && Math.abs(each.at - at) <= REPORT_MS,
       );
-      window.assert(15, !observed || isReal, `n${nodeId} is falsely reported: ${JSON.stringify(observed)}`);
+      window.assert(15, isReal, `n${nodeId} is falsely reported: ${kind}`);
     }
   }
 }

@@ -1,15 +1,17 @@
 // Compares Events, Why? and the drawings with what the processes did, for property 16. It reads the nodes' messages before
 // the backend does, and the entries from the disks.
+
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import { electionsOf } from '../../../src/analysis/model/fault-result.ts';
 import type { NodeProcessListener } from '../../../src/cluster/local/node-launcher.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { currentElection, electionContext } from '../../../src/drawings/election/current-election.ts';
 import { compareLogs } from '../../../src/drawings/logs/log-differences.ts';
 import { decisiveAttempt, typedProgress } from '../../../src/drawings/write/write-progress.ts';
-import { rowsOf, timeOf } from '../../../src/renderer/features/events/event-rows.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../src/renderer/features/topology/card-content.ts';
 import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
+import { rowsOf, timeOf } from '../../../src/renderer/model/text/event-rows.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';
 import { fillText } from '../../../src/shared/lessons/texts.ts';
 import type { Disk } from './disks.ts';
@@ -160,7 +162,8 @@ export class StoryClaims {
 
 /** One outage has one length, in the result, in Why?, in Events and in a lesson. A lag is that of the card. */
 function* wrongFigures(view: ClusterView): Generator<string> {
-  const { verdict, figures, story, election } = stripOf(view);
+  const { verdict, figures, story, incident } = stripOf(view);
+  const election = incident && electionsOf(incident).at(-1);
   for (const [claim, id, entries] of story
     .join(' ')
     .matchAll(/n(\d+) (?:is|fell) ([\d,]+) entr\w+ behind\./g)) {

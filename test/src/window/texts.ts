@@ -1,4 +1,5 @@
 // Collects the texts that the window derives from a view, and finds those with a missing part.
+
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../src/renderer/features/topology/card-content.ts';
@@ -10,6 +11,7 @@ import { sentenceOf } from '../../../src/renderer/model/text/events.ts';
 import { describeObstacle } from '../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';
 import { type Context, timingKnownSince } from '../../../src/renderer/model/why/explanation.ts';
+import { incidentRows } from '../../../src/renderer/model/why/incident-rows.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import type { Mode } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
@@ -31,12 +33,20 @@ export function whyContext(view: ClusterView): Context {
   };
 }
 
+/** Returns the paragraphs of the result's Why?, without the details of the last election and of the verdicts. */
+export function whyOf(view: ClusterView, { incident, story, notes = [] } = stripOf(view)): string[] {
+  const rows = incident ? incidentRows(incident, view) : [];
+  const told = rows.map(({ text, explanation }) => `${text}.${explanation ? ` ${explanation}` : ''}`);
+  return [...told, `${incident ? 'Now: ' : ''}${story.join(' ')}`, notes.join(' ')].filter(Boolean);
+}
+
 /** Returns the content of the header, strip, cards, menus, confirmations, event log and Why? panel. */
 export function contentOf(mode: Mode, view: ClusterView): unknown[] {
   const context = whyContext(view);
   return [
     healthOf(view),
-    stripOf(view),
+    { ...stripOf(view), incident: undefined },
+    whyOf(view),
     view.nodes.map((node) => cardContent(view, node)),
     [...allActions(mode, view), ...wayOutOf(view)].map(({ command, ...texts }) => [
       texts,

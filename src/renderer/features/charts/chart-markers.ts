@@ -1,14 +1,14 @@
 // The markers of the charts: which events get one, and where their labels go.
 
-import { diskFaultCost, diskFaultName, LINK_EFFECTS } from '../../../../engine/protocol/control/faults.ts';
+import { diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
 import { exitedForTiming, type ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
 import type { Fault, FaultPart } from '../../../analysis/model/fault.ts';
 import { isSuspended, type ObservedState, observedState } from '../../../analysis/model/process-state.ts';
+import { exitLabel, faultName } from '../../../shared/action-text.ts';
 import { fittingName } from '../../model/text/appearance.ts';
-import { exitLabel } from '../../model/text/episodes.ts';
 
 export interface ChartMarker {
   id: number;
@@ -58,7 +58,7 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
       const { id, kind, nodeIds, outcome } = item.action;
       for (const nodeId of kind === 'heal' ? states.keys() : nodeIds) lastActions.set(nodeId, id);
       if (kind === 'corrupt' && outcome === 'done')
-        found = { kind: 'fault', label: 'corrupt record', actionId: id };
+        found = { kind: 'fault', label: faultName({ kind }), actionId: id };
     } else if (item.source === 'node' && item.event.type === 'leaderElected') {
       found = { kind: 'election', label: `${fittingName(item.nodeId)} elected` };
     } else if (item.faults !== undefined) {
@@ -108,8 +108,10 @@ function describeProcess(process: ProcessView, before?: ObservedState): Descript
   const cause = exit && exitCause(exit);
   if (state === 'crashed')
     return { kind: 'kill', nodeIds, label: cause === 'killed' || exit?.code ? exitLabel(cause) : 'down' };
-  if (state === 'stopped' || state === 'unreachable') return { kind: 'kill', nodeIds, label: state };
-  if (isSuspended({ process })) return { kind: 'fault', nodeIds, label: state };
+  if (state === 'stopped') return { kind: 'kill', nodeIds, label: faultName({ kind: 'stop' }) };
+  if (state === 'unreachable') return { kind: 'kill', nodeIds, label: state };
+  if (isSuspended({ process }))
+    return { kind: 'fault', nodeIds, label: faultName({ kind: state === 'paused' ? 'pause' : 'silence' }) };
   if (before === 'crashed' || before === 'stopped') return { kind: 'recovery', nodeIds, label: 'restarted' };
   const isResumed = before === 'paused' || before === 'unresponsive';
   return isResumed ? { kind: 'recovery', nodeIds, label: 'resumed' } : null;
@@ -121,9 +123,8 @@ function describeFaults(faults: readonly Fault[], at: number): Description | nul
   const begun = parts.findLast(({ from, to }) => from === at && to === null);
   const actionId = begun?.fault.actionId;
   if (begun?.kind === 'disk')
-    return { kind: 'fault', nodeIds: [begun.nodeId], label: diskFaultName(begun.fault), actionId };
-  if (begun)
-    return { kind: 'fault', label: `${LINK_EFFECTS[begun.fault.effect.kind].adjective} link`, actionId };
+    return { kind: 'fault', nodeIds: [begun.nodeId], label: faultName(begun), actionId };
+  if (begun) return { kind: 'fault', label: faultName({ kind: 'link', links: [begun] }), actionId };
   // A fault with a count ends by itself, which is not a recovery.
   const ended = faults.findLast((fault) =>
     fault.parts.some((part) => part.to === at && (part.kind === 'link' || !part.fault.countMax)),

@@ -22,7 +22,7 @@ export function compareRows(results: readonly ResultSummary[]): CompareRow[] {
   for (const { id, faults, verdict, setup, terms } of results) {
     const { availability, loss, hasLostEntries = false } = verdict;
     const isLeaderKill = faults.length === 1 && faults[0]?.kind === 'kill' && faults[0].wasLeader;
-    if (!isLeaderKill || faults[0]?.observed || availability.kind !== 'gap' || availability.isBound) continue;
+    if (!isLeaderKill || availability.kind !== 'gap' || availability.isBound) continue;
     const label = `${timingName(setup)}${sizesDiffer ? `, ${setup.nodes} nodes` : ''}`;
     const hasLoss = hasLostEntries || (loss.kind === 'checked' && loss.lost > 0);
     groups.set(label, [...(groups.get(label) ?? []), { id, terms, outageMs: availability.totalMs, hasLoss }]);

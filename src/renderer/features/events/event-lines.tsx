@@ -4,12 +4,17 @@ import { showFinding } from '../../actions/show-finding.ts';
 import { Explained } from '../../components/term.tsx';
 import { usePanel } from '../../hooks/panel-context.tsx';
 import { useIsFirstScreen } from '../../hooks/use-first-screen.ts';
-import { nodeName } from '../../model/text/appearance.ts';
+import {
+  type EpisodeRow,
+  type EventRow,
+  speakerOf,
+  timeOf,
+  type ViolationRow,
+} from '../../model/text/event-rows.ts';
 import { withoutFileOffsets } from '../../model/text/events.ts';
 import { clockSeconds, clockTime, count } from '../../model/text/format.ts';
 import { explainEvent } from '../../model/why/event-explanation.ts';
 import type { Question } from '../../model/why/explanation.ts';
-import { type EpisodeRow, type EventRow, timeOf, type ViolationRow } from './event-rows.ts';
 
 interface IncidentLineProps {
   row: EpisodeRow;
@@ -52,16 +57,12 @@ export function IncidentLine({ row, isSearchResult, onToggle }: IncidentLineProp
 
 export function EventLine({ row }: { row: EventRow }) {
   const { item, sentence, times, isAtLeast, episode, isNested } = row;
-  const name = item.nodeId === null ? null : nodeName(item.nodeId);
-  const isNamed =
-    name === null ||
-    item.source === 'action' ||
-    (item.source === 'userAction' && sentence.text.split(/[\s:,'’]/).includes(name));
+  const name = speakerOf(row);
   return (
     <li className="feed-row" data-nested={isNested} title={sentence.text}>
       <Time at={item.at} />
       <span className="min-w-0">
-        {isNamed ? null : <span className="font-semibold">{name}: </span>}
+        {name === null ? null : <span className="font-semibold">{name}: </span>}
         {withoutFileOffsets(sentence.text)}
         {times === 1 ? null : (
           <span className="text-faint"> · {isAtLeast ? 'repeatedly' : `${count(times)} times`}</span>

@@ -4,12 +4,12 @@ import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { LinkStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
+import { linkFaultWords } from '../../../shared/action-text.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
 import { useActions, useIsSimulated, useRefusal } from '../../hooks/panel-context.tsx';
 import { target } from '../../model/actions/action.ts';
 import { nodeName, stateLabel } from '../../model/text/appearance.ts';
-import { linkFaultWords } from '../../model/text/faults.ts';
 import { bytes, count, duration, milliseconds, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { Facts, Section } from './section.tsx';
 

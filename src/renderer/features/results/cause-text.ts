@@ -2,13 +2,14 @@
 import type { Cause } from '../../../analysis/incident/result.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, isExperimentRunning } from '../../../analysis/model/cluster-view.ts';
-import type { WonElection } from '../../../analysis/model/fault-result.ts';
+import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed } from '../../model/text/format.ts';
-import { capitalized, damageNow, faultStory, leadershipNow } from './fault-text.ts';
+import { capitalized, verdictNotes } from './fault-text.ts';
+import { damageNow, leadershipNow, presentState } from './present-text.ts';
 import { resultLine } from './result-line.ts';
 
 export interface CauseText {
@@ -16,10 +17,11 @@ export interface CauseText {
   kind: 'progress' | 'fault' | 'advice' | 'state' | 'introduction';
   /** The result's line, in complete sentences. */
   headline: string;
-  /** Sentences, oldest first. */
+  /** Sentences about the present, or the advice. */
   story: readonly string[];
-  /** The election that Why? explains. */
-  election?: WonElection | undefined;
+  /** The incident whose rows Why? lists, and the sentences that qualify its verdicts. */
+  incident?: FaultResult;
+  notes?: readonly string[];
 }
 
 const advice = (headline: string, ...story: string[]): CauseText => ({ kind: 'advice', headline, story });
@@ -31,8 +33,9 @@ export function describeCause(cause: Cause, view: ClusterView): CauseText {
       return {
         kind: 'fault',
         headline: resultLine(incident, view),
-        story: faultStory(incident, view),
-        election: incident.elections.at(-1),
+        story: presentState(view),
+        incident,
+        notes: verdictNotes(incident, view),
       };
     }
     case 'progress':

@@ -1,6 +1,6 @@
-// The full story of a result, which Why? opens in the right column.
-import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
-import { episodeOfWin } from '../../../analysis/timeline/episodes.ts';
+// The result's Why?, in the right column: the incident's rows of Events, the present state and the details of the verdicts.
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import { shownKey } from '../../../shared/console/quoting.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { showKeyOnDisk } from '../../actions/find-key.ts';
@@ -8,33 +8,33 @@ import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
 import { WhyCard } from '../../components/why-card.tsx';
 import { useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
-import { episodesIn } from '../../model/playback/feed-episodes.ts';
-import { count } from '../../model/text/format.ts';
+import { clockSeconds, count } from '../../model/text/format.ts';
+import { incidentRows } from '../../model/why/incident-rows.ts';
 import { showOnDisk } from '../../store/disk-state.ts';
 import type { StripContent } from './strip-content.ts';
 
 interface ResultDetailsProps {
   strip: StripContent;
-  feed: readonly FeedItem[];
+  view: ClusterView;
 }
 
-export function ResultDetails({ strip, feed }: ResultDetailsProps) {
+export function ResultDetails({ strip, view }: ResultDetailsProps) {
   const panel = usePanel();
   const mode = useMode();
-  const { story, figures, remedies, abortReason } = strip;
+  const { story, incident, notes = [], figures, remedies, abortReason } = strip;
   const onDisk = hasDiskFiles(mode) ? strip.onDisk : null;
   const lostKeys = hasDiskFiles(mode) && mode.time !== 'past' ? strip.lostKeys : [];
-  const episode = strip.election && episodeOfWin(episodesIn(feed), strip.election);
-  const election = (
-    <div className="-mx-4 empty:hidden">{episode && <WhyCard asked={{ episode, item: null }} />}</div>
-  );
-  // The answer comes first. After a disk fault or a warning, the election is only a consequence.
-  const isElectionFirst = strip.onDisk === null && (strip.warning ?? abortReason) === null;
   return (
     <div className="selectable flex flex-col gap-2" data-testid="result-details">
-      {isElectionFirst && election}
       <p className="text-bad empty:hidden">{strip.warning ?? abortReason}</p>
-      <p data-testid="fault-story">{story.join(' ')}</p>
+      <div className="flex flex-col gap-3" data-testid="fault-story">
+        {incident && <IncidentRows incident={incident} view={view} />}
+        <p>
+          {incident && <span className="font-semibold">Now: </span>}
+          {story.join(' ')}
+        </p>
+        <p className="text-dim empty:hidden">{notes.join(' ')}</p>
+      </div>
       <ul className="text-dim">
         {figures.map(({ label, value, note }) => (
           <li key={label}>{`${label}: ${value} (${note})`}</li>
@@ -61,8 +61,44 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
           ))}
         </div>
       )}
-      {!isElectionFirst && election}
     </div>
+  );
+}
+
+/** The last election has its whole explanation. Any other row has its answer, and opens the rest. */
+function IncidentRows({ incident, view }: { incident: FaultResult; view: ClusterView }) {
+  const { ui } = usePanel();
+  const rows = incidentRows(incident, view);
+  const election = rows.findLast(({ asked }) => asked?.item === null && asked.episode.after !== null);
+  return (
+    <ol className="flex flex-col gap-3">
+      {rows.map((row) => {
+        const { at, text, asked, explanation } = row;
+        return (
+          <li key={`${at} ${text}`} className="break-words">
+            <time className="block text-small text-dim tabular-nums">{clockSeconds(at)}</time>
+            {asked === null || row === election ? (
+              <span>{`${text}.`}</span>
+            ) : (
+              <button
+                type="button"
+                className="text-left text-accent hover:underline"
+                onClick={() => ui.setState({ why: asked })}
+              >
+                {`${text}.`}
+              </button>
+            )}
+            {asked !== null && row === election ? (
+              <div className="-mx-4">
+                <WhyCard asked={asked} />
+              </div>
+            ) : (
+              <p className="text-dim empty:hidden">{explanation}</p>
+            )}
+          </li>
+        );
+      })}
+    </ol>
   );
 }
 

@@ -1,4 +1,5 @@
 // The result's one line: the faults, followed by their effect while they last and by the recovery afterwards.
+
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
@@ -10,6 +11,7 @@ import { quorumState } from '../../../analysis/model/quorum.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { episodeOfWin } from '../../../analysis/timeline/episodes.ts';
 import { deposalOf } from '../../../drawings/election/election-steps.ts';
+import { faultClause, subject } from '../../../shared/action-text.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
@@ -21,7 +23,7 @@ import {
   entries,
   entryRange,
   faultSentences,
-  subject,
+  targetsOf,
   UNTRIGGERED,
   untriggeredClause,
 } from './fault-text.ts';
@@ -31,7 +33,7 @@ export function resultLine(result: IncidentStatus, view: ClusterView): string {
   const outcome =
     unavailability(result, view) ??
     (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result, view));
-  const opening = causes.length > 0 ? causes : [...endedFaults(result, view), endingOf(result)];
+  const opening = causes.length > 0 ? causes : [...endedFaults(result, view), ...endingOf(result, view)];
   return [...opening, outcome].filter((sentence) => sentence !== '').join(' ');
 }
 
@@ -108,33 +110,43 @@ function endedFaults({ faults }: IncidentStatus, view: ClusterView): string[] {
   return [...new Set(faultSentences(known, view))];
 }
 
-/** Returns an empty string if the sentences around it already show that the faults have ended. */
-function endingOf(result: IncidentStatus): string {
-  const { faults, elections, phase } = result;
-  const [fault] = faults;
-  if (phase === 'ended' && nodesWith(result, 'repaired').length > 0) return '';
-  if (faults.some(({ kind }) => kind !== fault?.kind)) return 'All faults have ended.';
-  if (fault?.kind === 'partition' || fault?.kind === 'link') return 'The network has healed.';
-  if (fault?.kind === 'disk' || fault?.kind === 'corrupt') return '';
-  const winner = elections.at(-1)?.winner;
+/** Returns the change of leader, and how the faults have ended unless the sentences around them show that. */
+function endingOf(result: IncidentStatus, view: ClusterView): string[] {
+  const { faults, phase } = result;
+  const kind = faults[0]?.kind;
+  const change = phase === 'electing' && kind !== 'failover' ? '' : leaderChange(result);
+  // A deposal is the last sentence, and names the winner itself.
+  const changes = recoveryOf(result, view) === deposalSentence(result, view) ? [] : [change];
+  const left = nodesWith(result, 'left').filter((id) =>
+    faults.some((fault) => targetsOf(fault).includes(id)),
+  );
+  if (left.length > 0) return [...changes, `${faultClause({ kind: 'removeMember', nodeIds: left }, true)}.`];
+  if (phase === 'ended' && nodesWith(result, 'repaired').length > 0) return changes;
+  if (faults.some((fault) => fault.kind !== kind)) return [...changes, 'All faults have ended.'];
+  if (kind === 'partition' || kind === 'link') return [...changes, 'The network has healed.'];
+  if (kind === 'disk' || kind === 'corrupt') return changes;
+  if (kind === 'failover') return [change || 'Writes have resumed.'];
+  if (phase === 'electing') return [`${subject(faults.flatMap(targetsOf), 'is', 'are')} back.`];
+  return [change || 'The leader did not change.'];
+}
+
+/** Returns an empty string if no election was won. */
+function leaderChange(result: IncidentStatus): string {
+  const winner = result.elections.at(-1)?.winner;
+  if (winner === undefined) return '';
   const former = formerLeader(result);
-  if (fault?.kind === 'failover' && winner === undefined) return 'Writes have resumed.';
-  if (phase === 'electing' && fault?.kind !== 'failover')
-    return `${subject(
-      faults.map(({ nodeId }) => nodeId),
-      'is',
-      'are',
-    )} back.`;
-  if (winner === undefined) return 'The leader did not change.';
   if (former === undefined) return `${nodeName(winner)} was elected.`;
-  const isImplied = faults.every(({ kind, nodeId }) => kind !== 'failover' && nodeId === former);
+  const isImplied = result.faults.every(
+    (fault) => fault.kind !== 'failover' && targetsOf(fault).every((id) => id === former),
+  );
   return `${nodeName(winner)} took over${isImplied ? '' : ` from ${nodeName(former)}`}.`;
 }
 
 function recoveryOf(result: IncidentStatus, view: ClusterView): string {
   const { phase, faults, observations, elections } = result;
-  const returned = nodesWith(result, 'restarted', 'resumed');
-  const caughtUp = nodesWith(result, 'caughtUp');
+  const isMember = (nodeId: NodeId): boolean => view.nodes.some(({ process }) => process.nodeId === nodeId);
+  const returned = nodesWith(result, 'restarted', 'resumed').filter(isMember);
+  const caughtUp = nodesWith(result, 'caughtUp').filter(isMember);
   if (phase !== 'ended')
     return returned.length > 0 && caughtUp.length === 0
       ? `${subject(returned, 'is', 'are')} rejoining.`

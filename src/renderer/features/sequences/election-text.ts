@@ -9,8 +9,10 @@ import type {
   ElectionStep,
 } from '../../../drawings/election/election.ts';
 import type { DrawnMessage } from '../../../drawings/election/election-messages.ts';
+import { exitLabel } from '../../../shared/action-text.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { exitLabel, spanWords, troubleWords } from '../../model/text/episodes.ts';
+import { effectOn, faultsSentence } from '../../model/text/episode-faults.ts';
+import { spanWords } from '../../model/text/episodes.ts';
 import { count, duration, listed } from '../../model/text/format.ts';
 
 const OCCASIONS = { launch: 'at launch', timing: 'after a change of timing' };
@@ -50,11 +52,12 @@ export function electionTitle(election: Election, content: ElectionContent | nul
   if (state.kind === 'campaigning' || occasion !== null || loss === undefined || loss.kind === 'handedOver')
     return `Election ${subject}, in progress`;
   const isDown = ['died', 'stopped'].includes(loss.kind);
-  const fault = loss.kind === 'fault' && episode.cause ? troubleWords(episode.cause) : null;
-  const event = isDown ? 'went down' : fault;
+  const cause = loss.kind === 'fault' ? episode.cause : null;
+  const effect = isDown ? 'went down' : cause && effectOn(loss.nodeId, cause);
+  const other = cause ? faultsSentence(cause) : stepLabel(loss);
   const hasFollower = content?.lanes.some(({ spans }) => spans.at(-1)?.role === 'follower') ?? true;
   const outlook = hasFollower ? 'the followers’ timers are running' : 'there is no new leader yet';
-  return `${event ? `${nodeName(loss.nodeId)} ${event}` : stepLabel(loss)}; ${outlook}`;
+  return `${effect ? `${nodeName(loss.nodeId)} ${effect}` : other}; ${outlook}`;
 }
 
 /** Rounds down to 10 s and later to minutes, so that an idle window is not redrawn every second. */

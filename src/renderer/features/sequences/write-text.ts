@@ -4,10 +4,10 @@ import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
 import type { WriteLabels } from '../../../drawings/diagram/write-diagram.ts';
 import { isSyncSkipped, type WriteProgress } from '../../../drawings/write/write-progress.ts';
 import { isSlowFsync, majorityOf, type Stage } from '../../../drawings/write/write-stages.ts';
+import { killPointClause } from '../../../shared/action-text.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
 import { inlineText } from '../../model/text/keys.ts';
-import { killPointClause } from '../../model/text/kill-points.ts';
 import { obstacleText } from './election-text.ts';
 
 const ERRORS: Readonly<Record<string, string>> = {

@@ -2,10 +2,11 @@
 
 import { Play, X } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { isRecordedCut } from '../../../analysis/model/fault.ts';
+import { faultName, linkFaultWords } from '../../../shared/action-text.ts';
 import { Explained } from '../../components/term.tsx';
 import { useActions, useRefusal } from '../../hooks/panel-context.tsx';
 import { useToldFaults } from '../../hooks/use-told-faults.ts';
@@ -13,7 +14,6 @@ import { target } from '../../model/actions/action.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
-import { linkFaultName, linkFaultWords } from '../../model/text/faults.ts';
 import type { CardContent, Tally } from './card-content.ts';
 
 export interface NodeBadgesProps {
@@ -34,8 +34,10 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   const recorded = useToldFaults().flatMap((fault) => (fault.nodeId === nodeId ? fault.text : []));
   const links = node.links.filter(({ peer, effect }) => effect.kind !== 'cut' || !walledPeers.includes(peer));
   const linkNames =
-    links.length > 1 && links.every(isRecordedCut) ? [`${links.length} cut links`] : links.map(linkFaultName);
-  const names = [...recorded, ...node.disk.map(diskFaultName), ...linkNames];
+    links.length > 1 && links.every(isRecordedCut)
+      ? [`${links.length} cut links`]
+      : links.map((fault) => faultName({ kind: 'link', links: [{ nodeId, fault }] }));
+  const names = [...recorded, ...node.disk.map((fault) => faultName({ kind: 'disk', fault })), ...linkNames];
   const details = [...recorded, ...node.disk.map(diskFaultWords), ...links.map(linkFaultWords)].join('; ');
   const remove = (): void => {
     for (const { id } of [...node.disk, ...links]) void perform({ ...clear, faultId: id });

@@ -1,15 +1,17 @@
 // Turns the assessment into the text of the header.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { assess, isRealDiskFull } from '../../../analysis/model/assessment.ts';
+import { assess, isRealDiskFull, type Problem } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, type NodeView, outagesOf } from '../../../analysis/model/cluster-view.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
+import { faultStatus, stateClause } from '../../../shared/action-text.ts';
 import { alarmSentence, REAL_DISK_FULL } from '../text/alarms.ts';
 import { nodeName } from '../text/appearance.ts';
 import { describeDamage } from '../text/damage.ts';
-import { count, listed } from '../text/format.ts';
+import { count } from '../text/format.ts';
 import { describeObstacle } from '../text/obstacle.ts';
-import { sidesWords } from '../text/partition.ts';
+import { sidesOf } from '../text/partition.ts';
 import type { LastingFault } from './active-faults.ts';
 import { cutPairs, type LinkState, linkCondition, linkFaultsInWords, linkStates } from './links.ts';
 
@@ -33,8 +35,11 @@ export function healthOf(view: ClusterView, recorded: readonly LastingFault[] = 
   if (failure !== null) return { level: 'bad', words: failure };
   if (phase === 'electing') return { level: 'warn', words: 'Electing…' };
   const faults = [
-    ...recorded.map(({ nodeId, text }) => (nodeId === null ? text : `${nodeName(nodeId)}: ${text}`)),
-    ...describeProblems(view),
+    ...recorded.map(({ nodeId, text }) => ({
+      text: nodeId === null ? text : `${nodeName(nodeId)}: ${text}`,
+      faults: 1,
+    })),
+    ...clausesOf(view, assess(view).problems),
   ];
   if (faults.length > 0) return { level: 'warn', words: summaryOf(faults) };
   if (outagesOf(view).at(-1)?.to === null) return { level: 'warn', words: 'Waiting for a write to succeed' };
@@ -47,13 +52,20 @@ const SUMMARY_CHARS_MAX = 34;
 
 const PARTITIONED = 'Partitioned: ';
 
-/** Lists the faults if they fit, and otherwise names the worst and counts the rest. */
-function summaryOf(faults: readonly string[]): string {
-  const [worst = '', ...rest] = faults;
+interface Clause {
+  text: string;
+  /** The number of faults that it covers. A symptom, such as a lag, is no fault. */
+  faults: number;
+}
+
+/** Lists the clauses if they fit, and otherwise names the worst and counts the remaining faults. */
+function summaryOf(clauses: readonly Clause[]): string {
+  const [worst = '', ...rest] = clauses.map(({ text }) => text);
   const prefix = worst.startsWith(PARTITIONED) ? '' : 'Degraded: ';
-  const all = `${prefix}${faults.join(', ').replace(`, ${PARTITIONED}`, ', partitioned ')}`;
-  if (rest.length === 0 || all.length <= SUMMARY_CHARS_MAX) return all;
-  return `${prefix}${worst}, ${rest.length} more ${rest.length === 1 ? 'fault' : 'faults'}`;
+  const all = `${prefix}${[worst, ...rest].join(', ').replace(`, ${PARTITIONED}`, ', partitioned ')}`;
+  if (all.length <= SUMMARY_CHARS_MAX) return all;
+  const more = clauses.slice(1).reduce((sum, { faults }) => sum + faults, 0);
+  return `${prefix}${worst}${more === 0 ? '' : `, ${counted(more, 'more fault')}`}`;
 }
 
 /** What Raft rules out, and a recording of another program may show. [E4] */
@@ -69,39 +81,47 @@ export function rivalLeaders(nodes: readonly NodeView[]): string | null {
 }
 
 /** Returns a clause for each problem, the most serious first. Related problems share a clause. */
-export function describeProblems(view: ClusterView): string[] {
-  const { problems } = assess(view);
+export function describeProblems(view: ClusterView, omitted: readonly Problem['kind'][] = []): string[] {
+  const problems = assess(view).problems.filter(({ kind }) => !omitted.includes(kind));
+  return clausesOf(view, problems).map(({ text }) => text);
+}
+
+function clausesOf(view: ClusterView, problems: readonly Problem[]): Clause[] {
   const hasOn = (nodeId: NodeId, ...kinds: string[]): boolean =>
     problems.some(
       (other) => other.nodeId === nodeId && kinds.includes(other.kind === 'alarm' ? other.alarm : other.kind),
     );
-  const clauses = problems.flatMap((problem) => {
-    const name = nodeName(problem.nodeId);
-    const alike = problems.filter(({ kind }) => kind === problem.kind);
-    switch (problem.kind) {
+  const diskFaultsOn = (nodeIds: readonly NodeId[]): number =>
+    view.nodes.flatMap(({ process, disk }) => (nodeIds.includes(process.nodeId) ? disk : [])).length;
+  const clauses = problems.flatMap((problem): Clause | Clause[] => {
+    const { kind, nodeId } = problem;
+    const name = nodeName(nodeId);
+    const alike = problems.flatMap((other) => (other.kind === kind ? other.nodeId : []));
+    switch (kind) {
       case 'linkFault':
-        return problem === alike[0] ? describeLinks(view.nodes) : [];
+        return nodeId === alike[0] ? describeLinks(view.nodes) : [];
       case 'alarm':
-        return alarmSentence(problem.alarm, name);
+        return { text: alarmSentence(problem.alarm, name), faults: Number(problem.alarm !== 'noQuorum') };
       case 'diskFault': {
-        const faulty = alike.filter(({ nodeId }) => !hasOn(nodeId, 'noSpace', 'diskHung'));
-        const names = listed(faulty.map(({ nodeId }) => nodeName(nodeId)));
-        return faulty.length === 0 ? [] : `disk ${faulty.length === 1 ? 'fault' : 'faults'} on ${names}`;
+        const faulty = alike.filter((id) => !hasOn(id, 'noSpace', 'diskHung'));
+        return faulty.length === 0 ? [] : { text: faultStatus('disk', faulty), faults: diskFaultsOn(faulty) };
       }
       case 'damage':
-        return hasOn(problem.nodeId, 'down', 'starting', 'diskFault', 'refetching')
+        return hasOn(nodeId, 'down', 'starting', 'diskFault', 'refetching')
           ? []
-          : describeDamage(problem.damage, name).summary;
+          : { text: describeDamage(problem.damage, name).summary, faults: 1 };
       case 'lag':
-        return `${name} lags by ${count(problem.entries)}`;
+        return { text: `${name} lags by ${count(problem.entries)}`, faults: 0 };
       case 'staleLeader':
-        return `${name} is a stale leader`;
+        return { text: `${name} is a stale leader`, faults: 0 };
+      case 'paused':
+      case 'unresponsive':
+        return { text: faultStatus(kind === 'paused' ? 'pause' : 'silence', alike), faults: alike.length };
       default:
-        if (alike.length > 2) return `${alike.length} nodes are ${problem.kind}`;
-        return `${listed(alike.map(({ nodeId }) => nodeName(nodeId)))} ${alike.length === 1 ? 'is' : 'are'} ${problem.kind}`;
+        return { text: stateClause(alike, kind), faults: kind === 'rejoining' ? 0 : alike.length };
     }
   });
-  return [...new Set(clauses)];
+  return [...new Map(clauses.map((clause) => [clause.text, clause])).values()];
 }
 
 /** All its links are cut, and so it is out of it alone: the others of a pair keep theirs. */
@@ -110,17 +130,17 @@ function isCutOff(nodeId: NodeId, links: readonly LinkState[]): boolean {
   return own.length > 1 && own.every((link) => linkCondition(link) === 'cut');
 }
 
-function describeLinks(nodes: readonly NodeView[]): string[] {
+function describeLinks(nodes: readonly NodeView[]): Clause[] {
   const troubles: string[] = [];
   const links = linkStates(nodes);
   const isolated = new Set(
     nodes.filter(({ process }) => isCutOff(process.nodeId, links)).map(({ process }) => process.nodeId),
   );
-  if (isolated.size > 0) troubles.push(`${PARTITIONED}${listed([...isolated].map(nodeName))} isolated`);
+  if (isolated.size > 0) troubles.push(faultStatus('partition', [...isolated]));
   const others = links.filter(({ a, b }) => !isolated.has(a) && !isolated.has(b));
-  const sides = sidesWords(cutPairs(others));
+  const sides = sidesOf(cutPairs(others));
   if (sides !== null) {
-    const sizes = sides.split(' | ').map((side) => side.split(', ').length);
+    const sizes = sides.map(({ length }) => length);
     troubles.push(`${PARTITIONED}${sizes.sort((left, right) => right - left).join(' | ')}`);
   }
   for (const link of others) {
@@ -128,7 +148,7 @@ function describeLinks(nodes: readonly NodeView[]): string[] {
     if (condition === 'whole' || (condition === 'cut' && sides !== null)) continue;
     troubles.push(`link ${nodeName(link.a)}–${nodeName(link.b)} ${linkWords(link)}`);
   }
-  return troubles;
+  return troubles.map((text) => ({ text, faults: 1 }));
 }
 
 function linkWords(link: LinkState): string {

@@ -6,6 +6,7 @@ import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view
 import { membershipOf } from '../../../analysis/model/membership.ts';
 import { isDown, observedState } from '../../../analysis/model/process-state.ts';
 import { shortNames } from '../../../drawings/diagram/short-names.ts';
+import { nodeName, setNodeNames } from '../../../shared/node-names.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =
@@ -63,14 +64,13 @@ export function stateLabel(node: Pick<NodeView, 'process'>): string {
   return node.process.state === 'crashed' ? 'down' : observedState(node);
 }
 
-export { isDown };
+export { isDown, nodeName };
 
 /** Of a cluster or a recording whose nodes have names. The window shows one cluster at a time, and everything names its nodes. */
-let ownNames: ReadonlyMap<NodeId, string> = new Map();
 let briefNames: ReadonlyMap<NodeId, string> = new Map();
 
 export function nameNodes(names: ReadonlyMap<NodeId, string>): void {
-  ownNames = names;
+  setNodeNames(names);
   const brief = shortNames([...names.values()]);
   briefNames = new Map([...names.keys()].map((nodeId, place) => [nodeId, brief[place] ?? '']));
 }
@@ -86,10 +86,6 @@ export function namesIn({
       names.set(told.process.nodeId, told.process.name);
   }
   return names;
-}
-
-export function nodeName(nodeId: NodeId): string {
-  return ownNames.get(nodeId) ?? `n${nodeId}`;
 }
 
 /** At most five characters, by which it differs from the others. */

@@ -1,12 +1,10 @@
 // Describes an episode in one line: its result, or what is happening while it has not ended.
 
-import { type DiskFault, diskFaultCost, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import { diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
 import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
 import { type FeedItem, outageMsOf } from '../../../analysis/model/cluster-view.ts';
-import type { ExitCause } from '../../../analysis/model/exit-cause.ts';
-import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { isResponsive, isSuspended, observedState } from '../../../analysis/model/process-state.ts';
 import {
   type ElectionFacts,
@@ -19,13 +17,18 @@ import {
 } from '../../../analysis/timeline/election-facts.ts';
 import { isUndoing } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import {
+  exitLabel,
+  faultClause,
+  faultEffect,
+  faultRow,
+  killPointClause,
+} from '../../../shared/action-text.ts';
 import { alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
+import { effectOn, faultsClause, faultsOf } from './episode-faults.ts';
 import { hadWrites, lostContactText, type Sentence, sentenceOf } from './events.ts';
-import { linkFaultWords } from './faults.ts';
 import { atPace, duration, listed, milliseconds } from './format.ts';
-import { killPointClause } from './kill-points.ts';
-import { sidesWords } from './partition.ts';
 
 export type Headline = Pick<Sentence, 'text' | 'tone'>;
 
@@ -61,15 +64,12 @@ export function spanWords(ms: number): string {
   return ms < 60_000 ? milliseconds(ms) : duration(ms);
 }
 
-/** Returns the words that follow the name of a node whose process has exited. */
-export function exitLabel(cause: ExitCause | null | undefined): string {
-  if (cause === 'powerCut') return 'lost power';
-  if (cause === 'diskError') return 'had a disk error';
-  return cause === 'killed' ? 'killed' : 'crashed';
-}
-
 /** Goes on after the leader's name: `was paused`. */
-export function endWords(end: LeaderEnd, cause: Episode | null): string {
+export function endWords(end: LeaderEnd, leaderId: NodeId, cause: Episode | null): string {
+  const fault = cause?.kind === 'fault' ? cause : null;
+  const effect = fault && effectOn(leaderId, fault);
+  // A fault on other nodes can also cost the leader its majority.
+  const after = fault ? ` after ${faultsClause(fault)}` : '';
   switch (end.how) {
     case 'died':
       if (end.killPoint) return killPointClause(end.killPoint);
@@ -77,35 +77,28 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
         return exitLabel(end.exitCause);
       return end.exitCause === 'killed' ? `was ${end.reason}` : `crashed: ${firstReason(end.reason)}`;
     case 'stopped':
-      return 'was stopped';
+      return faultEffect('stop');
     case 'paused':
-      return end.isUnresponsive ? 'was unresponsive' : 'was paused';
+      return faultEffect(end.isUnresponsive ? 'silence' : 'pause');
     case 'handedOver': {
       const why = end.alarm === null ? '' : `: ${alarmWords(end.alarm)}`;
       return `${end.isInVain ? 'tried to transfer' : 'transferred'} leadership to ${nodeName(end.target)}${why}`;
     }
-    case 'lostQuorum': {
-      const fault = cause?.kind === 'fault' ? `${troubleWords(cause)} and ` : '';
-      return `${fault}${lostContactText(end.active)}`;
-    }
+    case 'lostQuorum':
+      return effect
+        ? `${effect} and ${lostContactText(end.active)}`
+        : `${lostContactText(end.active)}${after}`;
     case 'deposed':
       // Other programs do not tell why.
       return end.reason === '' ? 'stepped down' : `stepped down: ${eventReasonText(end)}`;
     case 'silent':
       if (end.isUnreachable) return 'was unreachable from this app';
-      return cause?.kind === 'fault' ? troubleWords(cause) : 'was not reported down';
+      return effect || (fault ? `lost its majority${after}` : 'was not reported down');
   }
 }
 
 export function deposalText({ nodeId, from }: { nodeId: NodeId; from: NodeId }): string {
   return `${nodeName(from)}’s higher term deposed ${nodeName(nodeId)}`;
-}
-
-/** What a fault did to a leader that then heard no majority. Goes on after its name. */
-export function troubleWords({ faults }: Episode): string {
-  const kinds = faults.flatMap(({ links }) => links.map(({ effect }) => effect.kind));
-  if (kinds.length === 0) return 'had a disk fault';
-  return kinds.every((kind) => kind === 'cut') ? 'was partitioned' : 'had faulty links';
 }
 
 /** Reasons go from the general to what the system said, with a colon between. */
@@ -135,7 +128,9 @@ function electionHeadline(episode: Episode): Headline {
   const later =
     end?.how === 'deposed' && after !== null && to !== null && end.at > to ? ' (after the election)' : '';
   const why =
-    before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
+    before === null || end === null
+      ? ''
+      : `. ${nodeName(before.leaderId)} ${endWords(end, before.leaderId, cause)}${later}`;
   if (after !== null) {
     const gapMs = failover && hadWrites(failover) ? outageMsOf(failover) : null;
     const gap = gapMs === null ? '' : `. Writable again after ${spanWords(gapMs)}${atPace(failover ?? {})}`;
@@ -283,9 +278,9 @@ function outageHeadline(episode: Episode): Headline {
       : [],
   );
   const emptied = wiped.length === 0 ? '' : `. The data directory of ${namesOf(wiped)} was wiped`;
-  const removed = namesOf(removedIn(episode));
-  if (removed !== '')
-    return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
+  const removal = { kind: 'removeMember', nodeIds: removedIn(episode) } as const;
+  if (removal.nodeIds.length > 0)
+    return { text: `${names} ${was} ${how}${why}. ${faultClause(removal, true)}`, tone: 'plain' };
   return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}${emptied}`, tone: 'plain' };
 }
 
@@ -296,48 +291,14 @@ function deathsIn({ items }: Episode, to: number): readonly FeedItem[] {
   return changes.filter((_, at) => isEnd(at) && !isEnd(at - 1));
 }
 
-function faultHeadline({ faults, from, to, wasRemoved }: Episode): Headline {
-  // This row describes only the injection, because no call may have failed yet.
-  const describe = (fault: DiskFault): string => diskFaultWords(fault).replace('fails', 'was set to fail');
-  const told = new Map<NodeId, Set<string>>();
-  for (const { nodeId, disk, links } of faults) {
-    for (const words of [...disk.map(describe), ...links.map(linkFaultWords)])
-      told.set(nodeId, (told.get(nodeId) ?? new Set<string>()).add(words));
-  }
-  const what =
-    partitionWords(faults) ??
-    [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
+function faultHeadline(episode: Episode): Headline {
+  const { faults, from, to, wasRemoved } = episode;
+  const what = faultsOf(episode).map(faultRow).join('; ');
   if (to === null) return { text: what, tone: 'bad' };
   // Such a fault leaves the node's list when it strikes, but its effect lasts until the restart.
   if (faults.some(({ disk }) => disk.some((fault) => diskFaultCost(fault) === 'process')))
     return { text: wasRemoved ? `${what}. Removed after ${spanWords(to - from)}` : what, tone: 'plain' };
   return { text: `${what}. Ended after ${spanWords(to - from)}`, tone: 'plain' };
-}
-
-/** Where links were cut between sides, and nothing else was done. */
-function partitionWords(faults: Episode['faults']): string | null {
-  const links = faults.flatMap(({ nodeId, links: own }) => own.map((link) => ({ ...link, nodeId })));
-  const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
-  if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
-  const isolated = isolatedIn(faults);
-  if (isolated !== null) return isolated;
-  const sides = sidesWords(links.map(({ nodeId, peer }) => [nodeId, peer]));
-  if (sides !== null) return `Partition: ${sides}`;
-  const peers = new Set(links.map(({ peer }) => peer));
-  const nodes = new Set(links.map(({ nodeId }) => nodeId));
-  return nodes.size === 1 && peers.size > 1
-    ? `${namesOf([...nodes])} partitioned from ${namesOf([...peers])}`
-    : null;
-}
-
-/** Names the nodes of a third-party recording whose links were cut, and the nodes that they could no longer reach. */
-function isolatedIn(faults: Episode['faults']): string | null {
-  if (!faults.every(({ links }) => links.every(isRecordedCut))) return null;
-  const nodes = faults.flatMap(({ nodeId, links }) => (links.length > 0 ? nodeId : []));
-  const peers = faults
-    .flatMap(({ links }) => links.map(({ peer }) => peer))
-    .filter((id) => !nodes.includes(id));
-  return `${namesOf(nodes)} partitioned${peers.length === 0 ? '' : ` from ${namesOf(peers)}`}`;
 }
 
 export interface MemberChange {

@@ -13,10 +13,9 @@ import {
 } from '../../../analysis/model/cluster-view.ts';
 import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { observedState } from '../../../analysis/model/process-state.ts';
-import { actionText } from '../../../shared/action-text.ts';
+import { actionText, linkFaultWords } from '../../../shared/action-text.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
-import { linkFaultWords } from './faults.ts';
 import { bytes, count, listed, milliseconds } from './format.ts';
 import { recoveryWords } from './recovery.ts';
 

@@ -14,7 +14,8 @@ import {
 } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../text/appearance.ts';
-import { endWords, spanWords, troubleWords } from '../text/episodes.ts';
+import { effectOn, faultsSentence } from '../text/episode-faults.ts';
+import { endWords, spanWords } from '../text/episodes.ts';
 import { sentenceOf } from '../text/events.ts';
 import { count, listed } from '../text/format.ts';
 import type { Context, Step } from './explanation.ts';
@@ -35,22 +36,25 @@ export function electionSteps(episode: Episode, facts: ElectionFacts, context: C
   const steps: Step[] = failedSuccessorIn(episode) === null ? [] : transferSteps(episode);
   if (before !== null && end?.how === 'lostQuorum' && cause?.kind === 'fault') {
     const name = nodeName(before.leaderId);
+    const effect = effectOn(before.leaderId, cause);
     steps.push(
       {
         at: episode.causedAt ?? cause.from,
         nodeId: null,
-        text: `${name}, the leader of term ${before.term}, ${troubleWords(cause)}.`,
+        text: effect
+          ? `${name}, the leader of term ${before.term}, ${effect}.`
+          : `${faultsSentence(cause)} while ${name} led term ${before.term}.`,
         rules: [],
       },
       {
         at: end.toldAt,
         nodeId: null,
-        text: `${name} ${endWords(end, null)} and stepped down.`,
+        text: `${name} ${endWords(end, before.leaderId, null)} and stepped down.`,
         rules: ['E8'],
       },
     );
   } else if (before !== null && end !== null && (end.how !== 'silent' || cause !== null)) {
-    const text = `${nodeName(before.leaderId)}, the leader of term ${before.term}, ${endWords(end, cause)}.`;
+    const text = `${nodeName(before.leaderId)}, the leader of term ${before.term}, ${endWords(end, before.leaderId, cause)}.`;
     // A member elsewhere does not tell why.
     const rule = end.how === 'deposed' && end.reason === '' ? undefined : RULES_OF_ENDS[end.how];
     steps.push({ at: end.at, nodeId: null, text, rules: rule === undefined ? [] : [rule] });

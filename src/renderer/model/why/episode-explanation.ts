@@ -1,6 +1,8 @@
 // Explains an outage, a fault or a change of members: what followed from it, and why the others could go on.
 
+import { ExitCode } from '../../../../engine/protocol/control/control.ts';
 import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
+import { diskOperationName } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { isResponsive, isSuspended } from '../../../analysis/model/process-state.ts';
@@ -9,7 +11,9 @@ import { type Episode, latestWon } from '../../../analysis/timeline/episodes.ts'
 import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
 import { forecastSentence } from '../text/catch-up.ts';
+import { faultsOf } from '../text/episode-faults.ts';
 import {
+  deposalText,
   headlineOf,
   memberChangeIn,
   outageBegin,
@@ -25,6 +29,33 @@ import { type Context, type Explanation, episodesDuring, leadsStill, type Step }
 import { liarsIn } from './lying-disks.ts';
 
 export function explainOutage(episode: Episode, context: Context): Explanation {
+  const why = outageAnswer(episode, context);
+  const exits = diskExits(episode, context);
+  const after = (answer: string | null): string => [...exits, answer].join(' ');
+  return { ...why, answer: after(why.answer), ...(why.ownAnswer && { ownAnswer: after(why.ownAnswer) }) };
+}
+
+/** Returns a sentence for each node of the outage that has exited because of a disk error. */
+function diskExits({ items }: Episode, { episodes }: Context): string[] {
+  const sentences = items.flatMap((item) => {
+    if (item.source !== 'process' || item.process.state !== 'crashed') return [];
+    if (item.process.exit?.code !== ExitCode.diskFailed) return [];
+    const report = episodes
+      .flatMap((each) => each.items)
+      .filter((other) => other.source === 'node' && other.nodeId === item.nodeId && other.at <= item.at)
+      .sort((left, right) => left.at - right.at)
+      .map((other) => (other.source === 'node' ? other.event : undefined))
+      .findLast((event) => event?.type === 'diskFailed' || event?.type === 'started');
+    const failure =
+      report?.type === 'diskFailed'
+        ? `${diskOperationName(report.operation)} failed with ${report.code}`
+        : 'a disk error';
+    return `${nodeName(item.nodeId)} exited after ${failure}, because a retry is unsafe.`;
+  });
+  return [...new Set(sentences)];
+}
+
+function outageAnswer(episode: Episode, context: Context): Explanation {
   const { nodes, to } = episode;
   const { standstill } = context;
   const states = outageStates(episode);
@@ -70,7 +101,7 @@ function silenceWords({ standstill }: Context): string {
 function whoTookOver(
   episode: Episode,
   { episodes }: Context,
-): Pick<Explanation, 'question' | 'answer'> | null {
+): Pick<Explanation, 'question' | 'answer' | 'ownAnswer'> | null {
   // A leader that is stopped hands over first.
   const isIts = ({ before, cause, to }: Episode) =>
     episode.nodes.includes(before?.leaderId ?? 0) &&
@@ -78,7 +109,9 @@ function whoTookOver(
   const { before, after } = episodes.findLast((other) => other.after !== null && isIts(other)) ?? {};
   if (!before || !after) return null;
   const answer = `${nodeName(after.leaderId)} was ${after.leaderId === before.leaderId ? 're-elected' : 'elected'} in term ${after.term}.`;
-  return { question: `Which node took over from ${nodeName(before.leaderId)}?`, answer };
+  const name = nodeName(before.leaderId);
+  const ownAnswer = `${name} was the leader, so the cluster needed an election.`;
+  return { question: `Which node took over from ${name}?`, answer, ownAnswer };
 }
 
 /** Of an outage that goes on while a majority is up. */
@@ -121,7 +154,7 @@ function howItEnded(
   episode: Episode,
   to: number,
   { episodes }: Context,
-): Pick<Explanation, 'question' | 'answer'> {
+): Pick<Explanation, 'question' | 'answer' | 'ownAnswer'> {
   const { nodes, items } = episode;
   const names = listed([...outageStates(episode).keys()].map(nodeName));
   const removed = listed(removedIn(episode).map(nodeName));
@@ -138,10 +171,8 @@ function howItEnded(
   const then = hasWon
     ? 'was elected with that log'
     : catchUpWords(started, to + durationsOf(episode.timing).electionMs, episodes);
-  return {
-    question,
-    answer: `${span} It had ${logWords(started.event.lastIndex)} on disk and ${then}.${repairWords(started.nodeId, episode, episodes)}`,
-  };
+  const recovery = `had ${logWords(started.event.lastIndex)} on disk and ${then}.${repairWords(started.nodeId, episode, episodes)}`;
+  return { question, answer: `${span} It ${recovery}`, ownAnswer: `At its restart, ${names} ${recovery}` };
 }
 
 /** Describes the corruption that a node found at startup, and whether it has reported the repair before its next exit. */
@@ -170,15 +201,16 @@ function catchUpWords(started: FeedItem, until: number, episodes: readonly Episo
 }
 
 export function explainFault(episode: Episode, context: Context): Explanation {
-  const disks = faultyIn([episode], 'disk');
-  const links = faultyIn([episode], 'links');
+  const disks = faultyDisks([episode]);
+  const ends = faultsOf(episode).flatMap(({ kind, nodeIds }) => (kind === 'disk' ? [] : nodeIds));
+  const links = ends.map((id) => `${nodeName(id)}’s`);
   const ofLinks = `on ${listed(links)} links`;
   const where =
     disks.length === 0 ? ofLinks : `on ${listed(disks)} disk${links.length === 0 ? '' : ` and ${ofLinks}`}`;
   const during = episodesDuring(episode, context);
   const isOfOthers = ({ nodes }: Episode) => nodes.some((id) => !episode.nodes.includes(id));
   const isAlone =
-    faultyIn([episode, ...during], 'disk').length === 1 &&
+    faultyDisks([episode, ...during]).length === 1 &&
     !during.some((other) => other.kind === 'outage' && other.cause?.id !== episode.id && isOfOthers(other));
   const rule =
     disks.length === 0 || isAlone || during.some(({ cause }) => cause?.id === episode.id)
@@ -187,22 +219,22 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const { standstill } = context;
   const now =
     episode.to === null && standstill !== null ? ` Writes are now blocked: ${standstill.reason}.` : '';
+  const lie = liarsIn([episode]).length > 0 ? lieOutcome(episode, context) : null;
+  const { answer, ownAnswer = answer } = faultOutcome(episode, context);
   return {
     question: `What was the effect of the fault ${where}?`,
-    answer:
-      liarsIn([episode]).length > 0
-        ? lieOutcome(episode, context)
-        : `${faultOutcome(episode, context)}${now || rule}`,
+    answer: lie ?? `${answer}${now || rule}`,
+    ownAnswer: lie ?? `${ownAnswer}${rule}`,
     steps: stepsOf(episode, context),
     otherwise: deposed(episode, effectsOf(episode, context)),
     clients: null,
   };
 }
 
-/** Whose disks or links: `n1’s`. */
-function faultyIn(episodes: readonly Episode[], where: 'disk' | 'links'): readonly string[] {
+/** Returns the owners of the disks: `n1’s`. */
+function faultyDisks(episodes: readonly Episode[]): readonly string[] {
   const ids = episodes.flatMap(({ faults }) =>
-    faults.flatMap((told) => (told[where].length > 0 ? told.nodeId : [])),
+    faults.flatMap((told) => (told.disk.length > 0 ? told.nodeId : [])),
   );
   return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
 }
@@ -215,25 +247,34 @@ function lieOutcome({ from }: Episode, { broken }: Context): string {
     : `${rule} A safety violation followed: ${broken.message}.`;
 }
 
-function faultOutcome(episode: Episode, context: Context): string {
+function faultOutcome(episode: Episode, context: Context): { answer: string; ownAnswer?: string } {
   const told = (episodes: readonly Episode[]) =>
     episodes.map((each) => `${headlineOf(each).text}.`).join(' ');
   const effects = effectsOf(episode, context);
-  if (effects.length > 0) return told(effects);
+  const losses = effects.map(({ kind, before, nodes }) =>
+    kind === 'election'
+      ? `the loss of ${before ? `leader ${nodeName(before.leaderId)}` : 'the leader'}`
+      : `the exit of ${listed(nodes.map(nodeName))}`,
+  );
+  if (effects.length > 0)
+    return { answer: told(effects), ownAnswer: `The fault caused ${listed([...new Set(losses)])}.` };
   const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
   for (const election of elections) {
     const deposal = deposalOf(election, electionFacts(election).end);
-    if (deposal && episode.nodes.includes(deposal.from)) return told([election]);
+    if (deposal && episode.nodes.includes(deposal.from))
+      return { answer: told([election]), ownAnswer: `${deposalText(deposal)}.` };
   }
-  if (elections.length > 0)
-    return `The fault overlapped with an election. The recording does not show that the fault caused it. ${told(elections.slice(-1))}`;
-  if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
+  const overlap =
+    'The fault overlapped with an election. The recording does not show that the fault caused it.';
+  if (elections.length > 0) return { answer: `${overlap} ${told(elections.slice(-1))}`, ownAnswer: overlap };
+  if (episode.to === null && context.standstill !== null)
+    return { answer: 'No other leader has been elected.' };
   const so = `No new leader ${episode.to === null ? 'has been' : 'was'} elected during the fault`;
   const disk =
-    faultyIn([episode], 'disk').length === 0
+    faultyDisks([episode]).length === 0
       ? ''
       : ' A node acknowledges an entry only after its fsync, so a node with a slow or full disk falls behind, as the replication lag shows. Writes continue as long as the other nodes form a quorum.';
-  return `${so}.${disk}`;
+  return { answer: `${so}.${disk}` };
 }
 
 /** Where a leader heard no majority any more, and another one was elected while the fault lasted. */

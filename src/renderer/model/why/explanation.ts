@@ -52,6 +52,8 @@ export interface Explanation {
   question: string;
   /** One or two sentences; null where the steps say it all. */
   answer: string | null;
+  /** Replaces an answer that repeats rows of Events, where those rows are shown beside it. */
+  ownAnswer?: string;
   steps: readonly Step[];
   /** What would have come of something else, as far as it follows from the facts. */
   otherwise: { title: string; text: string } | null;

@@ -60,7 +60,11 @@ function setUp() {
     acknowledge: (nodeId, term, end = send()) => end('acknowledged', { nodeId, term }),
     elect: (nodeId, term) => event(roleEvent(nodeId, { from: 'candidate', to: 'leader', term })),
     campaign: (nodeId, term) => event({ nodeId, event: { type: 'electionStarted', term, preVote: true } }),
-    kill: (nodeId) => tracker.step({ type: 'fault', faultId: 1, action: { kind: 'kill', nodeId } }),
+    kill: (nodeId) =>
+      tracker.step({
+        type: 'action',
+        action: { id: 1, kind: 'kill', nodeIds: [nodeId], outcome: 'running' },
+      }),
     setStep: (step) => {
       view = { ...view, step };
       tracker.report();
@@ -284,20 +288,19 @@ describe('news that comes late', () => {
     elect(2, 4);
     acknowledge(2, 4);
     vi.advanceTimersByTime(1900);
-    tracker.step({ type: 'fault', faultId: 1, action: { kind: 'pause', nodeId: 1, observed: 'silence' } });
+    tracker.step({ type: 'action', action: { id: 1, kind: 'silence', nodeIds: [1], outcome: 'running' } });
     expect(gaps.map(({ gapMs }) => gapMs)).toEqual([null, 0, 1100]);
   });
 
   it.each(['before', 'after'])('a kill point that is reported %s the election starts the gap', (order) => {
     const { gaps, tracker, acknowledge, elect } = setUp();
     elect(1, 3);
-    const killPoint = { point: 'after-commit', index: 5, term: 3, at: STATUS_AT + 300 };
-    const action = { kind: 'kill', nodeId: 1, observed: { code: null, signal: 'SIGKILL' }, killPoint };
+    const action = { id: 1, kind: 'killAt', nodeIds: [1], since: STATUS_AT + 300, outcome: 'running' };
     vi.setSystemTime(STATUS_AT + 340);
-    if (order === 'before') tracker.step({ type: 'fault', faultId: 1, action });
+    if (order === 'before') tracker.step({ type: 'action', action });
     elect(2, 4);
     acknowledge(2, 4);
-    if (order === 'after') tracker.step({ type: 'fault', faultId: 1, action });
+    if (order === 'after') tracker.step({ type: 'action', action });
     expect(gaps.at(-1).gapMs).toBe(40);
   });
 

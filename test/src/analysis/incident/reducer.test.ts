@@ -3,6 +3,11 @@ import { IncidentReducer } from '../../../../src/analysis/incident/reducer.ts';
 import { WriteLedger } from '../../../../src/analysis/incident/write-ledger.ts';
 import { failoverOf, killed, START, viewAfter } from '../../renderer/sample-view.ts';
 
+const action = (id, kind, nodeId, outcome = 'running') => ({
+  type: 'action',
+  action: { id, kind, nodeIds: [nodeId], outcome },
+});
+
 /** Returns a reducer in an incident with a killed follower, and the verdict that it has recorded last. */
 function afterKill() {
   const reducer = new IncidentReducer(viewAfter(), () => new WriteLedger());
@@ -15,9 +20,9 @@ function afterKill() {
   const view = viewAfter({ type: 'process', process: killed(3) });
   const show = (ms = 0) => step({ type: 'view', view, items: [] }, ms);
   step({ type: 'view', view: viewAfter(), items: [] });
-  step({ type: 'fault', faultId: 1, action: { kind: 'kill', nodeId: 3 } });
+  step(action(1, 'kill', 3));
   show();
-  step({ type: 'injected', faultId: 1, outcome: {} });
+  step(action(1, 'kill', 3, 'done'));
   const last = (type) => requests.findLast(({ item }) => item?.type === type)?.item[type];
   return { step, show, last };
 }
@@ -71,7 +76,7 @@ it('opens an incident for a failover that no fault explains, and a new one for t
     faults: [{ kind: 'failover', nodeId: 1, endedAt: START + 200 }],
     setup: undefined,
   });
-  step({ type: 'fault', faultId: 2, action: { kind: 'kill', nodeId: 3 } }, 210);
+  step(action(2, 'kill', 3), 210);
   expect(last('faultResult').faults).toMatchObject([{ kind: 'kill' }]);
 });
 
@@ -94,8 +99,8 @@ it('leaves no failover active after a fault that was rejected during it', () => 
   step({ type: 'interrupt' });
   step({ type: 'view', view: viewAfter(open), items: [open] }, 100);
   expect(last('faultResult').faults).toMatchObject([{ kind: 'failover', endedAt: null }]);
-  step({ type: 'fault', faultId: 2, action: { kind: 'pause', nodeId: 3 } }, 110);
-  step({ type: 'injected', faultId: 2, outcome: null }, 120);
+  step(action(2, 'pause', 3), 110);
+  step(action(2, 'pause', 3, 'failed'), 120);
   expect(last('faultResult')).toBeNull();
 });
 
@@ -115,8 +120,16 @@ it('reports the faults of a lesson apart from the user’s, and not for comparis
     step({ type: 'view', view: { ...viewAfter(), faultResult: last('faultResult'), lesson }, items: [] });
   show({ ended: null });
   expect(last('faultResult')).toBeNull();
-  step({ type: 'fault', faultId: 2, action: { kind: 'kill', nodeId: 2 } });
+  step(action(2, 'kill', 2));
   expect(last('faultResult')).toMatchObject({ faults: [{ nodeId: 2 }], setup: undefined });
   show(null);
   expect(last('faultResult')).toBeNull();
+});
+
+it('keeps the faults of an action on the nodes on which it has not failed', () => {
+  const { step, last } = afterKill();
+  const pause = { id: 2, kind: 'pause', nodeIds: [1, 2] };
+  step({ type: 'action', action: { ...pause, outcome: 'running' } });
+  step({ type: 'action', action: { ...pause, outcome: 'failed', failedNodeIds: [1] } });
+  expect(last('faultResult').faults).toMatchObject([{ kind: 'kill' }, { kind: 'pause', nodeId: 2 }]);
 });

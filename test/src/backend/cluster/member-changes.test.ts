@@ -1,7 +1,9 @@
 // What becomes of a new node when its addition fails: it is deleted only when no leader can have taken it in.
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClientError } from '../../../../engine/client/client-error.ts';
 import { initialView } from '../../../../src/analysis/reducer/reduce.ts';
+import { ActionLog } from '../../../../src/backend/cluster/action-log.ts';
 import { MemberChanges, type MemberChangesOptions } from '../../../../src/backend/cluster/member-changes.ts';
 import { sampleProcess } from '../sample-values.ts';
 
@@ -23,6 +25,10 @@ async function isKeptAfter(answers: Answer[]): Promise<boolean> {
   const changes = new MemberChanges({
     supervisor: {
       nodeIds,
+      actions: new ActionLog(
+        () => undefined,
+        () => {},
+      ),
       addNode: async () => [nodeIds.push(4), nodes.push(ports)],
       removeNode: async () => nodeIds.pop(),
     },

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { openCluster } from '../../../../src/backend/cluster/open-cluster.ts';
-import { rowsOf } from '../../../../src/renderer/features/events/event-rows.ts';
+import { rowsOf } from '../../../../src/renderer/model/text/event-rows.ts';
 
 it('reports a port that is taken after the launch, in a row outside the collapsed start', async () => {
   const cluster = await openCluster({ launcher: null, dataDir: null, nodes: 1, ports: 'any' });

@@ -5,10 +5,10 @@ import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import { damagesMajority, spareVoters } from '../../../../src/analysis/model/quorum.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
-import { faultStory } from '../../../../src/renderer/features/results/fault-text.ts';
 import { stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
 import { target } from '../../../../src/renderer/model/actions/action.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { whyOf } from '../../window/texts.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { allUp, host, leaderId, run, view, watch } from '../watch-backend.ts';
 
@@ -74,7 +74,7 @@ it('checks the writes that every node has compacted', async () => {
   expect(view.faultResult.verdict.loss).toMatchObject({ acknowledged: 5, lost: 0 });
 });
 
-const story = () => faultStory(incidentStatus(view), view).join(' ');
+const story = () => whyOf(view).join(' ');
 
 it('ends a partition in Events when another keeps only some of its cuts', async () => {
   const partition = (...groups) => {
@@ -111,9 +111,7 @@ it('names the directory with the old files of a diverged node that Heal all has 
   await write(2, 'new');
   await run('heal --repair');
   await until('the incident has a verdict', hasVerdict);
-  expect(stripOf(view).story).toEqual(
-    expect.arrayContaining(['n3 had diverged and was emptied.', 'The old files of n3 are in /old-files.']),
-  );
+  expect(story()).toContain('Discarded the diverged log of n3; a copy is in /old-files.');
 });
 
 it('corrupts an entry between the snapshot and the last batch', async () => {
@@ -142,7 +140,11 @@ it.each([
     await run(line);
   }
   await until('the incident has a verdict', hasVerdict);
-  expect(story().match(/A snapshot covers/g)).toHaveLength(1);
+  expect(
+    stripOf(view)
+      .notes.join(' ')
+      .match(/A snapshot covers/g),
+  ).toHaveLength(1);
   expect(view.nodes[0].process.damage).toBeUndefined();
   // The next fault joins an incident whose last read-back is pending. Only a complete incident can be dismissed.
   await expect.poll(() => run('dismiss').then(() => view.faultResult)).toBeUndefined();

@@ -128,5 +128,5 @@ test('the result names the nodes whose faults have not been hit', () =>
     for (const line of ['fault n1 snapshot-fails', 'fault n2 snapshot-fails', 'pause n3'])
       await window.type(line);
     await sleep(SETTLE_MS);
-    expect(stripOf(window.view).story).toContain('No snapshot has hit the fault on n1 and n2 yet.');
+    expect(stripOf(window.view).notes).toContain('No snapshot has hit the fault on n1 and n2 yet.');
   }));

@@ -69,7 +69,7 @@ test.each([ExitCode.dataLost, ExitCode.diskFailed])(
       await sleep(SETTLE_MS);
       channels[1].exit({ code, signal: null });
       await sleep(SETTLE_MS);
-      expect(view.faultResult?.faults).toMatchObject([{ kind: 'kill', nodeId: 1, observed: { code } }]);
+      expect(view.faultResult?.faults).toMatchObject([{ kind: 'exit', nodeId: 1, code }]);
     }),
 );
 

@@ -1,4 +1,5 @@
 // The incidents of exits and silences that no command explains, on production nodes in memory and in virtual time.
+
 import { expect, it } from 'vitest';
 import { sleep } from '../../../../engine/client/timer.ts';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
@@ -11,6 +12,7 @@ import { excerptOf } from '../../../../src/playback/trim-recording.ts';
 import { compareRows } from '../../../../src/renderer/features/compare/compare-rows.ts';
 import { replayStripOf, stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
 import { type Delivery, deliver } from '../../window/delivery.ts';
+import { whyOf } from '../../window/texts.ts';
 import { inVirtualTime } from '../../window/virtual-time.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { batches, host, leaderId, run, view, watch } from '../watch-backend.ts';
@@ -61,9 +63,12 @@ it('reports an exit with its code once', () =>
     const follower = (leaderId() % 3) + 1;
     processes.get(follower)?.send({ type: 'stop', requestId: 0 });
     await sleep(SETTLE_MS);
-    const { headline, story } = stripOf(view);
+    const { headline } = stripOf(view);
     expect(headline).toBe(`n${follower} exited with code 0. n${leaderId()} is still the leader.`);
-    expect(story).toEqual([]);
+    expect(whyOf(view)).toEqual([
+      expect.stringMatching(`^n${follower} is down`),
+      expect.stringMatching('^Now: '),
+    ]);
   }));
 
 const terminate = (process?: NodeProcess) => process?.send({ type: 'stop', requestId: 0 });
@@ -87,7 +92,6 @@ it.each([
         await sleep(SETTLE_MS);
         const expected = {
           headline: `Leader n${leader} exited with code 0. n${leaderId()} took over.`,
-          story: [`n${leader} transferred leadership to n${leaderId()}.`],
           verdict: { availability: { kind } },
         };
         expect(stripOf(view)).toMatchObject(expected);
@@ -95,6 +99,8 @@ it.each([
         const texts = await excerptOf((at) => host.call('tape:chunk', { at }), { from, to: view.at });
         const replayed = new Playback(readTape(texts.join(''))).viewAt(view.at);
         expect(replayStripOf(replayed, view.at)).toMatchObject(expected);
+        for (const shown of [view, replayed])
+          expect(whyOf(shown).join(' ')).toContain(`n${leader} transferred leadership to n${leaderId()}.`);
 
         await run('heal');
         await sleep(SETTLE_MS);
@@ -119,9 +125,9 @@ it.each([
       await sleep(1000);
       await run(lineOf(leader));
       await sleep(SETTLE_MS);
-      const { headline, story, figures } = stripOf(view);
+      const { headline, figures } = stripOf(view);
       expect(headline).not.toContain('still the leader');
-      expect(story).toContain(`n${leader} transferred leadership to n${leaderId()}.`);
+      expect(whyOf(view).join(' ')).toContain(`n${leader} transferred leadership to n${leaderId()}.`);
       expect(figures[0]).toMatchObject({
         label: 'Simulated outage',
         value: expect.stringMatching(/\d/),
@@ -256,6 +262,6 @@ it.each([
     const faults = batches
       .flatMap(({ items }) => items)
       .flatMap((item) => (item.type === 'faultResult' ? (item.faultResult?.faults ?? []) : []));
-    expect(faults.filter(({ observed }) => observed)).toEqual([]);
+    expect(faults.filter(({ kind }) => kind === 'exit' || kind === 'silence')).toEqual([]);
   }),
 );

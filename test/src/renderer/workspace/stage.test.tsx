@@ -96,7 +96,7 @@ test('a partition shows its sides and the stale leader, and healing removes its 
     faultResult: { ...faultResult, faults, endedAt: null },
   });
   expect(strip()).toMatch(/^n1 is partitioned/);
-  expect(await why()).toMatch(/n2 was elected in term 5. n1 is a stale leader/);
+  expect(await why()).toMatch(/n2 is the leader of term 5. n1 is a stale leader/);
   expect(screen.getByTestId('node-1').textContent).toContain('stale leader');
   await press('Dismiss the result');
   expect(strip()).not.toContain('stale leader');

@@ -2,8 +2,6 @@
 import { expect, test } from 'vitest';
 import { namedDiskFault } from '../../../../../engine/protocol/control/faults.ts';
 import { conclude } from '../../../../../src/analysis/incident/conclusion.ts';
-import { incidentStatus } from '../../../../../src/analysis/incident/status.ts';
-import { faultStory } from '../../../../../src/renderer/features/results/fault-text.ts';
 import { replayStripOf, stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
@@ -173,14 +171,6 @@ test.each([
   expect(stripOf(view, null, START + 10_050)).toMatchObject({ abortReason: null, figures: [{}, {}] });
 });
 
-test('the story lists a repeated fault in its order', () => {
-  const kill = { kind: 'kill', nodeId: 3, at: START };
-  const faults = [kill, { kind: 'pause', nodeId: 2, at: START }, kill];
-  expect(stripOf(viewAfter(incident({ faults }))).story.join(' ')).toMatch(
-    /^n3 was killed. n2 was paused. n3 was killed/,
-  );
-});
-
 const seen = (kind: string, nodeId: number, fields = {}) => ({ kind, nodeId, at: START, ...fields });
 const KILL = seen('kill', 2, { wasLeader: true });
 const PARTITION = seen('partition', 2, { groups: [[1, 3], [2]] });
@@ -219,6 +209,16 @@ test.each([
     [ended([seen('stop', 2)], ...BACK)],
   ],
   ['n2 is partitioned. n1 leads the majority.', true, [lasting([PARTITION])]],
+  [
+    'Leader n2 had a full disk. n1 took over. n2 is back and has caught up.',
+    true,
+    [ended([{ ...FULL, nodeId: 2, wasLeader: true }], WON, ...BACK)],
+  ],
+  [
+    'n2 was partitioned. n2 left the cluster. No election was needed.',
+    true,
+    [ended([PARTITION], seen('left', 2))],
+  ],
   [
     'n2 was partitioned. The network has healed. n2 discarded 4 uncommitted entries.',
     true,
@@ -267,17 +267,9 @@ test.each([
     [ended([KILL, FULL], ...BACK)],
   ],
 ])('the line "%s" is announced: %s', (line, isAnnounced, items) => {
-  const { headline, announcement, story } = stripOf(viewAfter(...items));
+  const { headline, announcement } = stripOf(viewAfter(...items));
   expect(headline).toBe(line);
   expect(announcement !== null).toBe(isAnnounced);
-  // The story of several faults repeats them, to show their order.
-  if (viewAfter(...items).faultResult.faults.length === 1)
-    expect(story.filter((sentence) => line.includes(sentence))).toEqual([]);
-});
-
-test('exit code 66 is reported as a lost directory', () => {
-  const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'dataLost', code: 66 }];
-  expect(stripOf(viewAfter(incident({ observations }))).story[0]).toMatch(/directory or log disappeared/);
 });
 
 test('a link that loses every message must be healed before the leader is killed', () => {
@@ -306,18 +298,6 @@ test('an open outage continues the total and is not shown as recovered', () => {
     tone: 'warn',
     figures: [{ value: '700 ms' }, {}],
   });
-});
-
-const DIVERGED = seen('alarmRaised', 2, { alarm: 'diverged' });
-
-test.each([
-  ["n2 restarted. n2's log has diverged.", [...BACK, DIVERGED]],
-  ["n2's log had diverged. n2 restarted and caught up.", [...BACK, DIVERGED, ...BACK]],
-])('the story of a diverged node: %s', (story, observations) => {
-  const view = viewAfter(ended([KILL], ...observations));
-  expect(faultStory(incidentStatus(view), view).join(' ')).toBe(
-    `Leader n2 was killed. ${story} The leader did not change.`,
-  );
 });
 
 const killLeaderAt = (stage: string) => ({
@@ -381,7 +361,7 @@ test('the length of an open outage is not announced', () => {
 test('a power cut does not report discarded entries before they are counted', () => {
   const observations = [{ kind: 'discarded', nodeId: 3, at: START, entries: null, bytes: 0 }];
   const view = viewAfter(node(3, killed(3)), incident({ observations }));
-  expect(faultStory(incidentStatus(view), view)).toContain(
+  expect(stripOf(view).notes).toContain(
     'n3 may have discarded unsynced entries, which are counted at restart.',
   );
 });

@@ -66,7 +66,7 @@ test('bad links are blamed while the others run, but cut ones first', () => {
   const cut = linksWith({ kind: 'cut' });
   const headlineAfter = (...faults: FeedItem[]) =>
     cardOf('election', [runs(10, 2), runs(11, 3), ...faults, stepsDown]).headline;
-  expect(headlineAfter(faulty(5000, { links: slowLinks }))).toContain('n1 had faulty links');
+  expect(headlineAfter(faulty(5000, { links: slowLinks }))).toContain('after link n1–n2 was slowed');
   const both = faulty(5200, { links: [...cut, ...slowLinks], disk: [slowDisk] });
   expect(headlineAfter(faulty(3000, { links: cut }), both)).toContain('n1 was partitioned');
 });
@@ -97,8 +97,8 @@ test('a cut that takes the last majority is blamed, and none that came when that
   const cut = faulty(4500, { links: linksWith({ kind: 'cut' }).slice(0, 1) });
   const headlineAfter = (...deaths: FeedItem[]) =>
     cardOf('election', [follows, ...deaths, cut, stepsDown]).headline;
-  expect(headlineAfter(died(1000, 3))).toContain('n1 was partitioned');
-  expect(headlineAfter(died(4400, 2), died(4401, 3))).not.toContain('partitioned');
+  expect(headlineAfter(died(1000, 3))).toContain('after link n1–n2 was cut');
+  expect(headlineAfter(died(4400, 2), died(4401, 3))).not.toContain('was cut');
 });
 
 test('a card about a disk and links asks about both', () => {

@@ -6,13 +6,13 @@ import { isDown } from '../../../analysis/model/process-state.ts';
 import { electionFacts, failedSuccessorIn } from '../../../analysis/timeline/election-facts.ts';
 import type { EpisodeKind } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
-import { nodeName } from '../../model/text/appearance.ts';
-import { headlineOf, outageBegin } from '../../model/text/episodes.ts';
-import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';
-import { findingWords } from '../../model/text/findings.ts';
-import { count } from '../../model/text/format.ts';
-import { isCorruptionFound, isLogRepaired } from '../../model/text/recovery.ts';
-import { ruleLabel } from '../../model/why/rule-texts.ts';
+import { ruleLabel } from '../why/rule-texts.ts';
+import { nodeName } from './appearance.ts';
+import { headlineOf, outageBegin } from './episodes.ts';
+import { type EventKind, isEcho, type Sentence, sentenceOf, withoutFileOffsets } from './events.ts';
+import { findingWords } from './findings.ts';
+import { count } from './format.ts';
+import { isCorruptionFound, isLogRepaired } from './recovery.ts';
 
 export interface EventRow {
   type: 'event';
@@ -93,7 +93,7 @@ export function rowsOf(
     .flatMap(({ rows }) => rows);
 }
 
-function hasOnlySnapshots({ items }: Episode): boolean {
+export function hasOnlySnapshots({ items }: Episode): boolean {
   return items.every((item) => item.source === 'node' && item.event.type === 'snapshotTaken');
 }
 
@@ -198,14 +198,28 @@ function standalone(row: EventRow): Group {
 function isNotable({ item }: EventRow): boolean {
   if (item.source === 'userAction') return item.isNotable === true;
   if (item.source === 'action') {
-    const { kind, outcome } = item.action;
-    return kind === 'corrupt' || kind === 'wipe' || outcome === 'failed';
+    const { action } = item;
+    // A notice reports the wipe of a diverged node, with the place of its old files.
+    const isWipe = action.kind === 'wipe' && !action.hadDiverged;
+    return action.kind === 'corrupt' || isWipe || action.outcome === 'failed';
   }
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
   if (item.source !== 'node') return false;
   const { event } = item;
   if (event.type === 'alarmRaised') return event.alarm === 'diverged';
   return event.type === 'logTruncated' || event.type === 'snapshotInstalled';
+}
+
+/** Returns the name that precedes the row's sentence, or null if the sentence has it. */
+export function speakerOf({ item, sentence }: EventRow): string | null {
+  if (item.nodeId === null || item.source === 'action') return null;
+  const name = nodeName(item.nodeId);
+  return item.source === 'userAction' && sentence.text.split(/[\s:,'’]/).includes(name) ? null : name;
+}
+
+export function eventText(row: EventRow): string {
+  const speaker = speakerOf(row);
+  return `${speaker === null ? '' : `${speaker}: `}${withoutFileOffsets(row.sentence.text)}`;
 }
 
 function textOf({ item, sentence }: EventRow): string {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
-import { rowsOf, timeOf } from '../../../../../src/renderer/features/events/event-rows.ts';
+import { rowsOf, timeOf } from '../../../../../src/renderer/model/text/event-rows.ts';
 import { killed, processOf, START } from '../../sample-view.ts';
 
 test('the snapshots of all nodes share one row, which expands and can be searched', () => {
