@@ -66,7 +66,7 @@ export function keySetupOf(lines: readonly TypedLine[]): KeySetup {
         expired.map(([key, { from, at }]) => expiryCheck(key, at - from)),
       );
     for (const [key] of expired) expiries.delete(key);
-    for (const { key, ttlMs } of line.ok ? uses : [])
+    for (const { key, ttlMs } of line.ok || line.mayHaveWritten ? uses : [])
       if (ttlMs === null) expiries.delete(key);
       else if (ttlMs !== undefined) expiries.set(key, { from: line.from, at: line.from + ttlMs });
   }
@@ -86,7 +86,7 @@ function withoutUnseenNames(lines: readonly TypedLine[]): TypedLine[] {
   }));
 }
 
-/** Returns the keys that a command found before any command had created them. */
+/** Returns the keys that a command found before any command may have created them. */
 function existingKeys(lines: readonly TypedLine[]): ExistingKey[] {
   const existing: ExistingKey[] = [];
   const used = new Set<string>();
@@ -102,7 +102,7 @@ function existingKeys(lines: readonly TypedLine[]): ExistingKey[] {
         // With `valueBytes`, only the start of the value was read.
         if (item.valueBytes === undefined) holders.set(key, { origin, value: plainValue(item.value) });
       }
-      if (line.ok || isNeeded) used.add(key);
+      if (line.ok || line.mayHaveWritten || isNeeded) used.add(key);
     }
     for (const { key, value } of line.shownKeys ?? []) {
       const held = holders.get(key);

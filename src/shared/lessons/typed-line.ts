@@ -10,6 +10,8 @@ export interface TypedLine {
   command: ConsoleCommand;
   /** False if the command failed. */
   ok: boolean;
+  /** Set if the command failed, but its outcome is unknown or a part of it was applied. */
+  mayHaveWritten?: boolean;
   /** The Unix times in milliseconds of the command's start and of its reply. */
   from: number;
   to: number;

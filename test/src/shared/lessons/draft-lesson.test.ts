@@ -56,6 +56,16 @@ function drafted(typedIn: readonly TypedIn[], canSetTimeouts = true): Lesson {
   return parseLesson(draftLesson(lines, { viewAt: view, now, canSetTimeouts }));
 }
 
+it.each([
+  [true, []],
+  [false, ['set order "value"']],
+])('a key is created in advance unless a failed write may have created it (%s)', (mayHaveWritten, setup) => {
+  const write = { ...typed('set order paid', 1000, false), mayHaveWritten };
+  const read = { ...typed('get order', 1500), found: [{ key: 'order', value: 'paid', expiresAt: null }] };
+  const { steps } = parseLesson(draftLesson([write, read], { viewAt, now: 1900, canSetTimeouts: true }));
+  expect(steps.flatMap((step) => step.do)).toEqual([...setup, 'set order paid', 'get order']);
+});
+
 /** n1 leads until it dies at 2000; n2 leads from 2400 on. */
 function viewAt(at: number) {
   const isDead = at > 2000;
