@@ -74,17 +74,21 @@ export class WriteChecker {
     await Promise.all(this.#writers);
   }
 
-  /** Rests when `read` takes more than a minute: a reader may leave his lesson open for days. */
-  async restDuring(read: () => void | Promise<void>): Promise<void> {
+  /** Pauses the writes if `read` takes more than a minute, because a lesson can stay open for days. */
+  async restDuring(read: () => void | Promise<void>, onChange?: (isPaused: boolean) => void): Promise<void> {
     const timer = setTimeout(() => {
-      this.#rests = true;
+      this.#rests = this.#isStarted;
+      if (this.#rests) onChange?.(true);
     }, RESTS_AFTER_MS);
     try {
       await read();
     } finally {
       clearTimeout(timer);
-      if (this.#rests) this.#startedAt = wallClockMs();
-      this.#rests = false;
+      if (this.#rests) {
+        this.#rests = false;
+        this.#startedAt = wallClockMs();
+        onChange?.(false);
+      }
     }
   }
 

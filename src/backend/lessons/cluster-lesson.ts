@@ -80,6 +80,9 @@ export class ClusterLesson {
       },
       choose: (stall) => this.#choose(stall),
       withdraw: () => this.#withdraw(),
+      noteClientPause: (isPaused) => {
+        if (!signal.aborted) transcript.noteClientPause(isPaused);
+      },
     };
     const perform = async () => {
       this.#hasBegun = true;

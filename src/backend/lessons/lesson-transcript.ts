@@ -19,6 +19,9 @@ import { gradeAnswers } from './grade-answers.ts';
 import type { ReaderWork } from './reader-work.ts';
 import type { WorkRecord } from './work-record.ts';
 
+/** Pauses are at least a minute apart, so this covers more than the charts show. */
+const CLIENT_PAUSES_MAX = 100;
+
 export class LessonTranscript {
   readonly #work: ReaderWork | undefined;
   readonly #record: WorkRecord | undefined;
@@ -163,6 +166,11 @@ export class LessonTranscript {
       { prompt: { kind: 'end' } },
       { ended: hasSkips ? { ...ended, held: false, hasSkips } : ended, waitsFor: null },
     );
+  }
+
+  noteClientPause(isPaused: boolean): void {
+    const changes = [...(this.#view.clientPauses ?? []), { at: wallClockMs(), isPaused }];
+    this.show({ clientPauses: changes.slice(-CLIENT_PAUSES_MAX) });
   }
 
   noteSkip(): void {

@@ -19,6 +19,8 @@ export interface LessonCluster extends ClusterRequests {
   /** Milliseconds since 1970. */
   now(): number;
   wait(ms: number): Promise<void>;
+  /** Resolves when the next commands can start. */
+  ready?(): Promise<void>;
   execute(line: string): Promise<LineReply>;
   writes(): WriteReport;
   /** So many times slower than usual. Each deadline is as many times longer. */
@@ -79,6 +81,8 @@ export interface LessonReader {
   choose(stall: LessonStall): Promise<StallChoice>;
   /** Withdraws an open offer, whose promise then rejects. */
   withdraw(): void;
+  /** Called when the lesson's client pauses because the reader is away, and when it resumes. */
+  noteClientPause?(isPaused: boolean): void;
 }
 
 /** The parts of a stop that the script determines. The reader's choice in an answer is not filled in. */

@@ -12,6 +12,7 @@ import { useCluster, useInterface, usePanel, useTape, useView } from '../../hook
 import { type ChartRow, chartRows, chartSpanMs, currentRow, ROWS_MAX, thinned } from './chart-data.ts';
 import { type ChartMarker, chartMarkers, currentMarkers } from './chart-markers.ts';
 import { type IncidentRows, incidentRows, incidentStart } from './incident-rows.ts';
+import { withPauseMarkers } from './pause-markers.ts';
 import { useRestingSamples } from './use-resting-samples.ts';
 
 export interface ChartData {
@@ -44,11 +45,12 @@ export function useChartData(wantedMs: number, { keepsIncident = false } = {}): 
   const { samples, isResting } = useRestingSamples();
   const pastAt = useCluster((state) => state.pastAt);
   const feed = useView((view) => view.feed);
+  const clientPauses = useView((view) => view.lesson?.clientPauses);
   const outages = useView((view) => view.outages);
   const failovers = useView((view) => view.failovers);
   const recordedMs = useTape(({ recording }) => recording && recording.all.to - recording.all.from);
   const spanMs = chartSpanMs(wantedMs, recordedMs);
-  const markers = useMemo(() => chartMarkers(feed), [feed]);
+  const markers = useMemo(() => withPauseMarkers(chartMarkers(feed), clientPauses), [feed, clientPauses]);
   return useMemo(() => {
     const to = pastAt ?? samples.at(-1)?.at ?? 0;
     // Read without a subscription, so that the charts render once per sample and not once per batch.
