@@ -26,6 +26,18 @@ const ADDON_ENGINE = '^src/addons/[^/]+/[^/]+-engine\\.ts$';
 const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'src/cluster'];
 /** Applications use a node through its protocols and never build a replica. These parts read a data directory. */
 const APPLICATION = ['engine/protocol', ...ANALYSIS, 'engine/client', 'src/cluster', 'engine/node/disk'];
+/** The parts of the lab that run a user's programs know neither the backend nor the command line. */
+const LAB_RUNNER = {
+  uses: [
+    'engine/protocol',
+    ...ANALYSIS,
+    'src/addons/lab/inference',
+    'src/cluster/local',
+    'engine/platform/random.ts',
+    'engine/node/disk/remove-path.ts',
+  ],
+  node: true,
+};
 
 /**
  * `uses`: directories or files that the area may import. `types`: directories from which it may import only types.
@@ -158,6 +170,8 @@ const AREAS = {
     packages: ['commander', 'picocolors', 'react'],
     node: true,
   },
+  'src/addons/lab/go': LAB_RUNNER,
+  'src/addons/lab/maelstrom': LAB_RUNNER,
   'src/addons/lab/inference': { uses: ['engine/protocol', ...ANALYSIS], types: ['engine/raft'] },
   'test/harness/simulator': { uses: PURE },
   'test/harness/chaos': { uses: [...CLUSTER, 'test/harness/simulator'], node: true },
