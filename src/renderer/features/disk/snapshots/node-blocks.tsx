@@ -86,7 +86,7 @@ function Covered({
   const size = part.bytes === null ? '' : `${bytes(part.bytes)} `;
   return (
     <Block
-      part={name}
+      part={isDown ? 'stored' : name}
       title={isDown ? rangeOf(part) : `${rangeOf(part)}. ${REASONS[name]}`}
       heading={entryCount(entriesIn(part))}
       detail={name === 'stored' || isDown ? 'only in files' : `${size}in memory`}
