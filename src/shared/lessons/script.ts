@@ -162,3 +162,7 @@ export function isAboutNext(script: Script, position: number): boolean {
   const hasOwnCommands = script.some((instruction) => instruction.step === step && changesState(instruction));
   return hasOwnCommands || upcomingCommands(script, position).length > 0;
 }
+
+export function expectsRefusal(expect: readonly string[]): boolean {
+  return expect.some((text) => /^refused/i.test(text));
+}

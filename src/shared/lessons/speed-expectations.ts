@@ -10,7 +10,7 @@ interface Timed {
 }
 
 /** About two seconds of the charts. */
-const RATE_SAMPLES = 4;
+export const RATE_SAMPLES = 4;
 
 /** Returns the recent writes per second, or null if too few samples began after `from`. */
 export function writeRate({ samples }: ClusterView, from = 0): number | null {

@@ -8,7 +8,7 @@ import { type ClusterView, outageMsOf } from '../../analysis/model/cluster-view.
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import { highestTerm, type Observation, roleOf } from './expectation.ts';
-import { writeRate } from './speed-expectations.ts';
+import { recentRates } from './settled-rate.ts';
 
 interface Name {
   means: string;
@@ -81,8 +81,10 @@ export const NAMES: Readonly<Record<string, Name>> = {
   rate: {
     means: 'the writes per second over the last 2 s',
     value: ({ view }) => {
-      const rate = writeRate(view);
-      return rate === null ? UNKNOWN : count(Math.round(rate));
+      const rates = recentRates(view);
+      if (rates === null) return UNKNOWN;
+      const quoted = rates.isSettled ? [rates.latest] : [rates.low, rates.high];
+      return quoted.map((rate) => count(Math.round(rate))).join(' to ');
     },
   },
   acknowledged: {
