@@ -173,7 +173,7 @@ function transactionHeadline(
   const subject =
     unapplied.length === 1 ? `${labelOf(unapplied[0])} was` : `${unapplied.length} operations were`;
   const hasOtherWrite = operations.some((each) => !isRead(each.command) && !unapplied.includes(each));
-  const advice = hasOtherWrite ? '. To make the other writes depend on a check, use "txn if"' : '';
+  const advice = hasOtherWrite ? '. Use "txn if" to make the other writes conditional' : '';
   return { tone: 'note', text, suffix: `, but ${subject} not applied${advice}` };
 }
 

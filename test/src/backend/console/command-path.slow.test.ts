@@ -95,7 +95,7 @@ test('a typed cas or condition matches text and JSON, but a line of an old lesso
   };
   await run('timeout n1, settle, incr visits, settle, bulk-set {"open":true}, settle');
   await run(`${upgradeLine('cas visits 1 9')}, settle, cas visits 1 2, settle`);
-  expect(await result('get visits')).toBe('"2"');
+  expect(await result('get visits')).toBe('2');
   const txn = 'txn if open = true then set branch then else set branch other';
   await result(upgradeLine(txn));
   expect(await result('get branch')).toBe('"other"');

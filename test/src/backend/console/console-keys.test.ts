@@ -145,7 +145,7 @@ test('the first line of a reply tells what was not applied, and why', async () =
   };
   expect(await headline('txn set stock 3; get none')).toBe('ok: Committed as one log entry');
   expect(await headline('txn cas stock 5 4; set order paid')).toBe(
-    'note: Committed as one log entry, but cas stock was not applied. To make the other writes depend on a check, use "txn if"',
+    'note: Committed as one log entry, but cas stock was not applied. Use "txn if" to make the other writes conditional',
   );
   expect(await headline('txn if order exists then set stock 1 --only-if absent; del none; get order')).toBe(
     'note: then: the conditions hold, but 2 operations were not applied',
