@@ -36,7 +36,7 @@ export function whyContext(view: ClusterView): Context {
 /** Returns the paragraphs of the result's Why?, without the details of the last election and of the verdicts. */
 export function whyOf(view: ClusterView, { incident, story, notes = [] } = stripOf(view)): string[] {
   const rows = incident ? incidentRows(incident, view) : [];
-  const told = rows.map(({ text, explanation }) => `${text}.${explanation ? ` ${explanation}` : ''}`);
+  const told = rows.map(({ text, explanation }) => (explanation ? `${text} ${explanation}` : text));
   return [...told, `${incident ? 'Now: ' : ''}${story.join(' ')}`, notes.join(' ')].filter(Boolean);
 }
 

@@ -78,14 +78,14 @@ function IncidentRows({ incident, view }: { incident: FaultResult; view: Cluster
           <li key={`${at} ${text}`} className="break-words">
             <time className="block text-small text-dim tabular-nums">{clockSeconds(at)}</time>
             {asked === null || row === election ? (
-              <span>{`${text}.`}</span>
+              <span>{text}</span>
             ) : (
               <button
                 type="button"
                 className="text-left text-accent hover:underline"
                 onClick={() => ui.setState({ why: asked })}
               >
-                {`${text}.`}
+                {text}
               </button>
             )}
             {asked !== null && row === election ? (

@@ -172,7 +172,7 @@ function howItEnded(
     ? 'was elected with that log'
     : catchUpWords(started, to + durationsOf(episode.timing).electionMs, episodes);
   const recovery = `had ${logWords(started.event.lastIndex)} on disk and ${then}.${repairWords(started.nodeId, episode, episodes)}`;
-  return { question, answer: `${span} It ${recovery}`, ownAnswer: `At its restart, ${names} ${recovery}` };
+  return { question, answer: `${span} It ${recovery}`, ownAnswer: `${names} ${recovery}` };
 }
 
 /** Describes the corruption that a node found at startup, and whether it has reported the repair before its next exit. */

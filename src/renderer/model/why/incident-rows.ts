@@ -12,7 +12,7 @@ import { type Question, timingKnownSince } from './explanation.ts';
 
 export interface IncidentRow {
   at: number;
-  /** The row's text in Events. */
+  /** The row's text in Events, as a sentence. */
   text: string;
   /** The row's own Why?. Null if it has none. */
   asked: Question | null;
@@ -50,9 +50,10 @@ export function incidentRows(incident: FaultResult, view: ClusterView): Incident
       const { episode } = row;
       const item = row.type === 'event' ? row.item : null;
       const why = item ? explainEvent(item, context.isSimulated) : explain({ episode, item }, context);
+      const text = row.type === 'event' ? eventText(row) : withoutFileOffsets(row.headline.text);
       return {
         at: item?.at ?? timeOf(episode),
-        text: row.type === 'event' ? eventText(row) : withoutFileOffsets(row.headline.text),
+        text: text.replace(/\.?$/, '.'),
         asked: why && { episode, item },
         explanation: why?.ownAnswer ?? why?.answer ?? null,
       };
