@@ -5,6 +5,7 @@ import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { secretsOf } from '../protocol/control/secrets.ts';
 import { SPARE_FLAG } from '../protocol/control/spare.ts';
 import { openControlChannel } from './control/control-channel.ts';
+import { FILE_TRIGGER_TOKENS } from './control/kill-token.ts';
 import { receiveArguments } from './control/receive-arguments.ts';
 import { fail, PROCESS_KILL_POINTS, protocolOn, readConfig, say, serveNode } from './control/serve-parent.ts';
 import { startNode } from './node.ts';
@@ -61,6 +62,7 @@ async function main(): Promise<void> {
     syncsEachEntry: syncsEachEntry && channel !== null,
     fatal: fail,
     killPoints: PROCESS_KILL_POINTS,
+    triggerTokens: channel === null ? undefined : FILE_TRIGGER_TOKENS,
     reportsRequests: config.reportRequests === true && channel !== null,
     log: {
       info: (fields, message) => say('info', fields, message),

@@ -241,13 +241,14 @@ export class Replica {
   }
 
   #createClients(): ClientPort {
-    const { config, clock, log, serveHttp, reportsRequests } = this.#parts;
+    const { config, clock, log, serveHttp, reportsRequests, interceptor } = this.#parts;
     const report = (event: NodeEvent['event']): void => {
       this.#events.record(event);
       this.#events.flush();
     };
     return new ClientPort({
       ...{ clock, log, serveHttp, limits: config.limits },
+      interceptor,
       reporter: reportsRequests ? new RequestReporter(clock, report) : undefined,
       serve: (connection, protocol) =>
         protocol === 'resp'

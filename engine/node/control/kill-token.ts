@@ -10,10 +10,12 @@ import {
   openSync,
   readFileSync,
   renameSync,
+  unlinkSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { TriggerTokens } from '../../protocol/control/client-fault.ts';
 import type { NodeMessage } from '../../protocol/control/control.ts';
 import type { KillPointReport, KillToken, SeenWrite, WriteTally } from '../../protocol/control/kill-point.ts';
 import { removeFile } from '../disk/remove-path.ts';
@@ -85,6 +87,19 @@ export function tallyOf(tokenPath: string): WriteTally {
     list: (write) => void append(listed, `${JSON.stringify(write)}\n`),
   };
 }
+
+/** A fault of a client's link uses the same files. Its node survives, so the claim needs no record. */
+export const FILE_TRIGGER_TOKENS: TriggerTokens = {
+  count: (tokenPath) => tallyOf(tokenPath).count(),
+  claim(tokenPath) {
+    try {
+      unlinkSync(tokenPath);
+      return true;
+    } catch {
+      return false;
+    }
+  },
+};
 
 /** Claims the token for this process and stores the report. Returns false if it is revoked or another node has it. */
 export function claimKillToken(tokenPath: string, report: KillPointReport): boolean {

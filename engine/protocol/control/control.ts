@@ -1,6 +1,7 @@
 // The messages between a node process and the process that started it (panel, `quorumlab cluster`, tests):
 // through `process.parentPort` in Electron, `process.send` elsewhere.
 import type { NodeId } from '../../raft/types.ts';
+import type { ClientFaultTrigger, Strike } from './client-fault.ts';
 import type { EntriesRead } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
 import type { KillTrigger } from './kill-point.ts';
@@ -27,6 +28,10 @@ export type ParentMessage =
   | { type: 'act'; requestId: number; action: NodeAction }
   /** Makes the node kill itself if it reaches the kill point as the leader. Null disarms it. */
   | { type: 'armKill'; requestId: number; trigger: KillTrigger | null }
+  /** Replaces the armed faults of clients' links. */
+  | { type: 'armClientFaults'; requestId: number; triggers: readonly ClientFaultTrigger[] }
+  /** Executes a held request. The node replies when the request has its result. */
+  | { type: 'releaseRequest'; requestId: number; triggerId: number }
   /** Sets the status interval: at least 20 ms, or 0 to stop status reports. */
   | { type: 'setStatusInterval'; requestId: number; intervalMs: number }
   /** Requests up to ENTRIES_READ_MAX log entries, starting at index `from`. The reply is an `entries` message. */
@@ -63,6 +68,7 @@ export type NodeMessage =
   | ({ type: 'entries'; requestId: number; clock?: ClockReading } & EntriesRead)
   /** Sent in step mode, in place of sending the messages to their receivers. */
   | { type: 'held'; messages: readonly CapturedMessage[] }
+  | { type: 'struck'; strike: Strike }
   | { type: 'stepped'; requestId: number; explanation: Explanation | null }
   | { type: 'done'; requestId: number }
   | { type: 'refused'; requestId: number; message: string };

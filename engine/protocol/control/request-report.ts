@@ -1,4 +1,5 @@
 // What a node reports to its parent about the requests of clients other than the app. Plain data.
+import type { ClientFault } from './client-fault.ts';
 
 /** The reply that a node has sent. */
 export interface ReplySummary {
@@ -6,6 +7,15 @@ export interface ReplySummary {
   kind: 'ok' | 'error' | 'timeout';
   /** The start of the reply. */
   text: string;
+}
+
+/** The fault of the client's link that struck a request. */
+export interface RequestFault {
+  kind: ClientFault;
+  /** The time at which a held request was released. */
+  releasedAt?: number;
+  /** The reply that was lost. */
+  lostReply?: ReplySummary;
 }
 
 /** The content of a request. Long keys and values are abridged, and control characters are escaped. */
@@ -36,6 +46,7 @@ export interface RequestReport extends RequestSummary {
   reply?: ReplySummary & { at: number; isAfterClose?: true };
   /** The time at which the connection closed without the reply. */
   closedAt?: number;
+  fault?: RequestFault;
 }
 
 /** The requests that have changed since the previous such event. It is never recorded. */

@@ -12,6 +12,7 @@ import type { NodeFaults } from '../../protocol/control/faults.ts';
 import type { KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/control/node-status.ts';
+import type { RequestInterceptor } from '../../server/requests/request-interceptor.ts';
 import { ActionRefused } from '../driver/node-actions.ts';
 import type { StepMode } from '../steps/step-mode.ts';
 import type { NodeHost } from './running-node.ts';
@@ -31,6 +32,8 @@ export interface ServedNode {
   readonly isIdle?: boolean;
   /** Absent when the node has no step mode. */
   readonly steps?: StepMode;
+  /** Absent when the node has no faults of a client's link. */
+  readonly interceptor?: RequestInterceptor | undefined;
   /** Null while there is nothing new to say. */
   status(): NodeStatus | null;
   outsideClients?(): OutsideClient[] | undefined;
@@ -69,7 +72,7 @@ export class ParentProtocol {
   }
 
   /** Returns the callbacks through which a node reports to its parent. */
-  callbacks(isStepping: boolean): Pick<NodeHost, 'events' | 'onActive' | 'hold'> {
+  callbacks(isStepping: boolean): Pick<NodeHost, 'events' | 'onActive' | 'onStrike' | 'hold'> {
     return {
       events: (events: readonly NodeEvent[]) => {
         this.#send({ type: 'events', events });
@@ -77,6 +80,7 @@ export class ParentProtocol {
         if (events.some(({ event }) => !ROUTINE_EVENTS.has(event.type))) this.reportStatus();
       },
       onActive: () => this.reportStatus(),
+      onStrike: (strike) => this.#send({ type: 'struck', strike }),
       hold: isStepping ? holdInParent(this.#send) : undefined,
     };
   }
@@ -121,6 +125,14 @@ export class ParentProtocol {
     if (message.type === 'armKill') {
       if (node.armKill === undefined) throw new ActionRefused('kill points need Quorumlab nodes');
       node.armKill(message.trigger);
+      return { type: 'done', requestId };
+    }
+    if (message.type === 'armClientFaults' || message.type === 'releaseRequest') {
+      const { interceptor } = node;
+      if (interceptor === undefined)
+        throw new ActionRefused("the faults of a client's link need Quorumlab nodes");
+      if (message.type === 'armClientFaults') interceptor.arm(message.triggers);
+      else await interceptor.release(message.triggerId);
       return { type: 'done', requestId };
     }
     // The parent needs the final commit index to detect the entries that the power cut loses.

@@ -4,6 +4,7 @@ import { Keyspace } from '../../kv/keyspace.ts';
 import { wait } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/log.ts';
 import type { PeerTransport } from '../../platform/peers.ts';
+import type { Strike, TriggerTokens } from '../../protocol/control/client-fault.ts';
 import type { NodeAction } from '../../protocol/control/control.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
@@ -14,6 +15,7 @@ import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/contro
 import { members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { EntryKind, type NodeId } from '../../raft/types.ts';
+import { RequestInterceptor } from '../../server/requests/request-interceptor.ts';
 import type { LogStoreError } from '../../storage/types.ts';
 import { createCore } from '../driver/core.ts';
 import { KillPointDetector } from '../driver/kill-point-detector.ts';
@@ -39,6 +41,9 @@ export interface NodeHost {
   hold?: HoldMessages | undefined;
   /** Absent if the node has no parent that could arm a kill. */
   killPoints?: KillPointHost;
+  /** Absent if the node has no parent that could arm the faults of a client's link. */
+  triggerTokens?: TriggerTokens | undefined;
+  onStrike?(strike: Strike): void;
   /** Whether `events` also receives the requests of clients other than the app. */
   reportsRequests?: boolean;
   /** Turns group commit off. Only a parent process sets it, to measure the difference. */
@@ -55,6 +60,10 @@ export interface NodeParts {
   platform: NodePlatform;
   /** Default: the production node. */
   variant?: NodeVariant | undefined;
+}
+
+function interceptorOf({ triggerTokens, onStrike }: NodeHost): RequestInterceptor | undefined {
+  return triggerTokens && onStrike && new RequestInterceptor(triggerTokens, onStrike);
 }
 
 interface OpenedParts {
@@ -100,6 +109,7 @@ export async function runNode(config: NodeConfig, parts: NodeParts): Promise<Run
 
 export class RunningNode {
   readonly config: NodeConfig;
+  readonly interceptor: RequestInterceptor | undefined;
   readonly #host: NodeHost;
   readonly #platform: NodePlatform;
   readonly #variant: NodeVariant;
@@ -118,6 +128,7 @@ export class RunningNode {
     const { clock, markers } = platform;
     this.config = config;
     this.#host = host;
+    this.interceptor = interceptorOf(host);
     this.#platform = platform;
     this.#variant = variant;
     this.#keyspace = keyspace;
@@ -182,6 +193,7 @@ export class RunningNode {
         if (!this.#hasFailed) host.events(events);
       },
       reportsRequests: host.reportsRequests,
+      interceptor: this.interceptor,
       onActive: () => host.onActive?.(),
       powerCut: (seed) => this.#powerCut(seed),
     });

@@ -34,7 +34,11 @@ function writeFingerprint({ proposal: { command, session, client } }: WriteReque
   return fingerprintOf([command, session?.session, session?.sequence, client]);
 }
 
-function contentOf(request: WriteRequest | JsonRead): { command: string; text: string; keys: ByteString[] } {
+export function contentOf(request: WriteRequest | JsonRead): {
+  command: string;
+  text: string;
+  keys: ByteString[];
+} {
   if (request.type === 'get')
     return { command: 'get', text: `get ${quoted(request.key)}`, keys: [request.key] };
   if (request.type === 'scan' || request.type === 'backup')

@@ -24,15 +24,17 @@ import {
 import { encodeProposal } from '../../protocol/operations/command-codec.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { ClientConnection } from '../requests/client-connection.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
 import type { ClusterTime } from '../requests/cluster-time.ts';
 import { OwedReplies } from '../requests/pending-replies.ts';
 import { ANY_REPLY_BYTES, replyBytesOf, valueBytesOf, valueBytesWritten } from '../requests/reply-size.ts';
+import type { ArrivedRequest } from '../requests/request-interceptor.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
 import type { ReadServe, RequestFailure, WriteReply } from '../requests/requester.ts';
 import { ClientAuth } from './auth.ts';
 import { Backups } from './backups.ts';
-import { describeRequest, isReported } from './describe-request.ts';
+import { contentOf, describeRequest, isReported } from './describe-request.ts';
 import type { ClientRequest } from './handler.ts';
 import type { MemberRequests } from './member-requests.ts';
 import {
@@ -87,6 +89,17 @@ function report(request: DataRequest, { connection: { reports }, slot }: Place):
   reports?.reserved(slot);
 }
 
+function isStale(request: DataRequest): boolean {
+  // The following pages of a backup are in this node's memory: no other node has them, and nothing has to be confirmed.
+  const isPage = request.type === 'backup' && request.cursor !== null;
+  return isPage || (request.type !== 'write' && request.consistency === 'stale');
+}
+
+/** Only a connection of the client port has an interceptor. */
+function isArmed(connection: JsonConnection): connection is ClientConnection {
+  return connection.interceptor?.isArmed === true;
+}
+
 export class JsonRequests {
   readonly watches: Watches;
   readonly statusWaiters: StatusWaiters;
@@ -96,6 +109,8 @@ export class JsonRequests {
   readonly #sessions = new WeakMap<JsonConnection, JsonSession>();
   /** Sessions that have `held` requests. */
   readonly #withHeld = new Set<JsonSession>();
+  /** The requests that wait behind one that a fault of the client's link has struck. */
+  readonly #suspended = new WeakMap<JsonConnection, ClientRequest[]>();
   readonly #refusals: Refusals;
   readonly #replyToWrite: WriteReply<JsonSession, Identified> = (result, _session, { id }) =>
     writeReply(id, this.#options.time.dated(result));
@@ -122,7 +137,13 @@ export class JsonRequests {
 
   readonly take = (connection: JsonConnection, requests: readonly ClientRequest[]): void => {
     const { members, clock } = this.#options;
-    for (const { slot, request } of requests) {
+    for (const each of requests) {
+      const waiting = connection.interceptor ? this.#suspended.get(connection) : undefined;
+      if (waiting !== undefined) {
+        waiting.push(each);
+        continue;
+      }
+      const { slot, request } = each;
       const to = { id: request.id, slot, connection };
       if (!this.#auth.admits(request, to)) continue;
       if (request.type === 'memberList' || request.type === 'memberChange') {
@@ -195,6 +216,39 @@ export class JsonRequests {
 
   #takeData(request: DataRequest, to: Place): void {
     if (to.connection.reports) report(request, to);
+    if (!this.#intercept(request, to)) this.#execute(request, to);
+  }
+
+  /** Returns true if a fault of the client's link has struck the request. One that is only redirected is not counted. */
+  #intercept(request: DataRequest, to: Place): boolean {
+    const { connection, slot } = to;
+    if (!isArmed(connection) || !isReported(request) || this.#isRedirected(request)) return false;
+    const waiting: ClientRequest[] = [];
+    const arrived: ArrivedRequest = {
+      connection,
+      slot,
+      description: describeRequest(request),
+      keys: contentOf(request).keys,
+      execute: () => this.#execute(request, to),
+      suspend: () => {
+        this.#suspended.set(connection, waiting);
+        connection.holdInput(true);
+      },
+      resume: () => {
+        this.#suspended.delete(connection);
+        if (connection.closed) return;
+        connection.holdInput(false);
+        this.take(connection, waiting);
+      },
+    };
+    return connection.interceptor?.intercept(arrived) === true;
+  }
+
+  #isRedirected(request: DataRequest): boolean {
+    return !isStale(request) && this.#options.raft.role !== 'leader' && !request.forward;
+  }
+
+  #execute(request: DataRequest, to: Place): void {
     const session = this.#sessionOf(to.connection);
     const isWrite = request.type === 'write';
     if (session.mustHold(isWrite)) this.#hold(session, isWrite, () => this.#enqueue(request, to, session));
@@ -208,10 +262,7 @@ export class JsonRequests {
 
   #enqueue(request: DataRequest, to: Place, session: JsonSession): void {
     const { raft, queue, time, keyspace } = this.#options;
-    // The following pages of a backup are in this node's memory: no other node has them, and nothing has to be confirmed.
-    const isPage = request.type === 'backup' && request.cursor !== null;
-    const isStale = isPage || (request.type !== 'write' && request.consistency === 'stale');
-    if (!isStale && raft.role !== 'leader' && !request.forward) {
+    if (this.#isRedirected(request)) {
       this.#redirect(to);
       return;
     }
@@ -230,7 +281,7 @@ export class JsonRequests {
     }
     owed.asked();
     // Not before the connection's own writes, where this node knows when they are applied. [R7]
-    if (isStale && (raft.role !== 'leader' || session.writesWaiting === 0)) {
+    if (isStale(request) && (raft.role !== 'leader' || session.writesWaiting === 0)) {
       owed.add(this.#replyBytesOf(request, owed.writtenBytes));
       queue.serve(session, to.slot, this.#serveOf(request), request);
     } else {

@@ -8,6 +8,7 @@ import type {
   ScanRequest,
 } from '../../protocol/json-lines/line.ts';
 import type { OwedReplies } from '../requests/pending-replies.ts';
+import type { RequestInterceptor } from '../requests/request-interceptor.ts';
 import type { ConnectionReports } from '../requests/request-reporter.ts';
 import { KEYSPACE_FULL, type Requester, type RequestFailure } from '../requests/requester.ts';
 import type { WatchConnection } from './watches.ts';
@@ -20,6 +21,7 @@ export interface Identified {
 export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
   readonly reports?: ConnectionReports | null;
+  readonly interceptor?: RequestInterceptor | null;
   markAsApp?(): void;
   reply(slot: number, reply: string | Uint8Array): void;
   hasRoomFor(slot: number): boolean;

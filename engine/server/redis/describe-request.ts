@@ -26,6 +26,12 @@ export function isReported(bound: BoundCommand, { transaction }: RespSession): b
   return transaction === null ? isOnKeys(bound) : bound.spec.name === 'exec';
 }
 
+/** Returns the reads and writes of keys that a command executes now. An EXEC executes those of its transaction. */
+export function executedCommands(request: Queued, { transaction }: RespSession): Queued[] {
+  if (transaction !== null && (request.bound.spec.name !== 'exec' || transaction.hasError)) return [];
+  return (transaction?.queued ?? [request]).filter(({ bound }) => bound.body.kind !== 'local');
+}
+
 export function describeRequest(request: Queued, { transaction, name }: RespSession): DescribedRequest {
   const commands = transaction?.queued ?? [request];
   const onKeys = commands.filter(({ bound }) => isOnKeys(bound));
@@ -43,7 +49,7 @@ export function describeRequest(request: Queued, { transaction, name }: RespSess
   };
 }
 
-function keysOf({ bound, argv }: Queued): ByteString[] {
+export function keysOf({ bound, argv }: Queued): ByteString[] {
   return keyPositions(bound.spec, argv.length).flatMap((position) => argv[position] ?? []);
 }
 

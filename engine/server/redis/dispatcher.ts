@@ -3,14 +3,15 @@
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import { refusalOfWrite } from '../../protocol/operations/write-limits.ts';
 import { arityError, arityFits, subcommandError } from '../../protocol/redis/command-table.ts';
+import type { RequestInterceptor } from '../requests/request-interceptor.ts';
 import type { CommandIndex } from './command-index.ts';
 import { abort, failWatch } from './commands/transactions.ts';
-import { describeRequest, isReported } from './describe-request.ts';
+import { describeRequest, executedCommands, isReported, keysOf } from './describe-request.ts';
 import { unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';
 import { jsonHint } from './inline.ts';
 import { sizeRefusal } from './key-command.ts';
-import type { RespArgs } from './parser.ts';
+import { keptArgs, type RespArgs } from './parser.ts';
 import { error, QUEUED } from './reply.ts';
 import type {
   BoundCommand,
@@ -75,6 +76,31 @@ export class RespDispatcher implements RespSink {
       session.answer(this.#queue(session.transaction, bound, args));
       return;
     }
+    const { interceptor } = session.connection;
+    if (!interceptor?.isArmed || !this.#intercept(interceptor, bound, args)) this.#execute(bound, args);
+  }
+
+  /** Returns true if a fault of the client's link has struck the command. */
+  #intercept(interceptor: RequestInterceptor, bound: BoundCommand, args: RespArgs): boolean {
+    const session = this.#session;
+    const { connection, handler } = session;
+    const request = { bound, argv: argvOf(args) };
+    const commands = executedCommands(request, session);
+    if (commands.length === 0) return false;
+    const kept = keptArgs(request.argv, args.requestBytes);
+    return interceptor.intercept({
+      connection,
+      slot: connection.nextSlot,
+      description: describeRequest(request, session),
+      keys: commands.flatMap(keysOf),
+      execute: () => this.#execute(bound, kept),
+      suspend: () => handler.setSuspended(true),
+      resume: () => handler.setSuspended(false),
+    });
+  }
+
+  #execute(bound: BoundCommand, args: RespArgs): void {
+    const session = this.#session;
     if ((bound.changesReplies && !session.owed.isAnswered) || (bound.isWrite && session.owed.isOver)) {
       const argv = argvOf(args);
       session.hold(() => {

@@ -23,6 +23,7 @@ export class RespHandler implements ProtocolHandler {
   readonly #sink: RespSink;
   readonly #parser: RespParser;
   #blocked = false;
+  #isSuspended = false;
   #reading = false;
 
   constructor(
@@ -73,7 +74,22 @@ export class RespHandler implements ProtocolHandler {
   resume(): void {
     if (!this.#blocked) return;
     this.#blocked = false;
-    if (this.#connection.closed) return;
+    this.#continue();
+  }
+
+  /** Like `pause` and `resume`, but independent of them. For a fault of the client's link. */
+  setSuspended(isSuspended: boolean): void {
+    this.#isSuspended = isSuspended;
+    if (isSuspended) this.#connection.holdInput(true);
+    else this.#continue();
+  }
+
+  get #isWaiting(): boolean {
+    return this.#blocked || this.#isSuspended;
+  }
+
+  #continue(): void {
+    if (this.#connection.closed || this.#isWaiting) return;
     this.#connection.holdInput(false);
     if (!this.#reading) this.#read();
   }
@@ -81,10 +97,10 @@ export class RespHandler implements ProtocolHandler {
   #read(): void {
     const parser = this.#parser;
     this.#reading = true;
-    while (!this.#blocked && !this.#connection.closed && parser.next()) this.#sink.command(parser);
+    while (!this.#isWaiting && !this.#connection.closed && parser.next()) this.#sink.command(parser);
     this.#reading = false;
     this.#sink.batchEnded();
-    if (parser.error === null || this.#blocked) return;
+    if (parser.error === null || this.#isWaiting) return;
     this.#sink.refused();
     this.#connection.reply(this.#connection.reserve(), error(`ERR ${parser.error}`));
     this.#connection.endInput();

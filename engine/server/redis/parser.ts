@@ -2,7 +2,7 @@
 // of pieces, and is not parsed again from its beginning with each piece. Limits and error texts are Redis's.
 
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
-import { readByteString } from '../../protocol/bytes/byte-string.ts';
+import { bytesFromByteString, readByteString } from '../../protocol/bytes/byte-string.ts';
 import { jsonHint, looksLikeHttp, splitInline } from './inline.ts';
 
 export interface RespLimits {
@@ -29,6 +29,20 @@ export interface RespArgs {
   text(at: number): ByteString;
   /** Bytes that the command took on the wire. */
   readonly requestBytes: number;
+}
+
+/** Returns a command that stays valid when the parser is used again. */
+export function keptArgs(argv: readonly ByteString[], requestBytes: number): RespArgs {
+  const offsets = [0];
+  for (const word of argv) offsets.push((offsets.at(-1) as number) + word.length);
+  return {
+    argc: argv.length,
+    source: bytesFromByteString(argv.join('')),
+    start: (at) => offsets[at] as number,
+    end: (at) => offsets[at + 1] as number,
+    text: (at) => argv[at] as ByteString,
+    requestBytes,
+  };
 }
 
 /** Longest inline command or header line. */

@@ -14,6 +14,7 @@ import { Inflow } from './inflow.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
 import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
+import type { RequestInterceptor } from './request-interceptor.ts';
 import type { ConnectionReports } from './request-reporter.ts';
 
 /** Why this side closed a connection that the client had not ended. */
@@ -57,7 +58,14 @@ export class ClientConnection implements GatedConnection {
   onDrained: (() => void) | null = null;
   /** Null if the node reports no requests, or if the client is the app. */
   reports: ConnectionReports | null = null;
+  /** Null if the node has no faults of a client's link, or if the client is the app. */
+  interceptor: RequestInterceptor | null = null;
   #isFromApp = false;
+  /** The slot of the first request of the latest read from the stream. */
+  #firstSlotOfRead = 0;
+  /** The replies from this slot on are discarded. */
+  #withheldFrom: number | null = null;
+  #waiters: { slot: number; run(): void }[] = [];
   readonly #stream: ByteStream;
   readonly #inflow: Inflow;
   readonly #host: ConnectionHost;
@@ -120,6 +128,7 @@ export class ClientConnection implements GatedConnection {
   markAsApp(): void {
     this.#isFromApp = true;
     this.reports = null;
+    this.interceptor = null;
   }
 
   get closed(): boolean {
@@ -180,6 +189,11 @@ export class ClientConnection implements GatedConnection {
     return this.#inflow.keptBytes < limits.replyBytesMax && heldBytes < limits.heldBytesMax / 2;
   }
 
+  /** The slot that the next call of `reserve` returns. */
+  get nextSlot(): number {
+    return this.#ring.end;
+  }
+
   /** Reserves a slot for the reply to the next request, which takes `requestBytes` of memory until then. */
   reserve(requestBytes = 0): number {
     return this.#ring.reserve(requestBytes);
@@ -188,7 +202,10 @@ export class ClientConnection implements GatedConnection {
   /** Once for each reserved slot, in any order. The reply includes the end of its line. Ignored after the close. */
   reply(slot: number, given: string | Uint8Array): void {
     this.reports?.replied(slot, given);
-    if (this.#closed) return;
+    if (this.#closed) {
+      this.#runWaiters(slot);
+      return;
+    }
     // The ring and the socket count the length of a string, so text is encoded first.
     const reply =
       typeof given === 'string' && this.replyEncoding === 'utf8' ? byteStringFromText(given) : given;
@@ -215,7 +232,7 @@ export class ClientConnection implements GatedConnection {
   flush(): void {
     this.#flushAsked = false;
     if (this.#closed) return;
-    const chunks = this.#ring.take();
+    const chunks = this.#ring.take(this.#withheldFrom ?? this.#ring.end);
     if (chunks.length === 1) {
       this.#write(chunks[0] as Reply);
     } else if (chunks.length > 1) {
@@ -223,9 +240,43 @@ export class ClientConnection implements GatedConnection {
       for (const chunk of chunks) this.#write(chunk);
       this.#stream.uncork();
     }
+    this.reports?.flushed();
+    if (this.#withheldFrom !== null && this.#ring.next >= this.#withheldFrom) this.#ring.take();
+    this.#runWaiters(this.#ring.next - 1);
     const hasRequests = this.#held && !this.#discarding;
     if (this.#inputEnded && this.#ring.outstanding === 0 && !hasRequests) this.#finish();
     this.#updateFlow();
+  }
+
+  /** Calls `run` when the requests up to the slot have their results, and their replies are written or withheld. */
+  whenAnswered(slot: number, run: () => void): void {
+    this.#waiters.push({ slot, run });
+    this.#askForFlush();
+  }
+
+  #runWaiters(lastSlot: number): void {
+    if (this.#waiters.length === 0) return;
+    const due = this.#waiters.filter(({ slot }) => slot <= lastSlot);
+    this.#waiters = this.#waiters.filter(({ slot }) => slot > lastSlot);
+    for (const { run } of due) run();
+  }
+
+  /** Discards the unsent replies to all requests of the latest read, such as those to MULTI, and to all later requests. */
+  withholdReplies(): void {
+    this.#withheldFrom ??= Math.max(this.#firstSlotOfRead, this.#ring.next);
+    this.reports?.withhold(this.#withheldFrom);
+  }
+
+  /** Withholds replies, reads no further request, and closes when the requests up to the slot have their results. */
+  sever(lastSlot: number): void {
+    this.withholdReplies();
+    this.#discardInput();
+    this.whenAnswered(lastSlot, () => {
+      this.#markClosed();
+      this.reports?.flush();
+      this.#stream.destroySoon();
+      this.clock.after(LINGER_MS, () => this.#stream.destroy());
+    });
   }
 
   /** While true, nothing is read from the client. */
@@ -241,10 +292,14 @@ export class ClientConnection implements GatedConnection {
     // Also after the client has ended its side: what the protocol still holds is not waited for.
     if (this.#discarding || this.#closed) return;
     this.#inputEnded = true;
+    this.#discardInput();
+    this.#askForFlush();
+  }
+
+  #discardInput(): void {
     this.#discarding = true;
     this.#host.gate.forget(this);
     this.#inflow.resume();
-    this.#askForFlush();
   }
 
   /** Sends the replies that are ready, then closes without waiting for the others. */
@@ -263,6 +318,7 @@ export class ClientConnection implements GatedConnection {
     const whole = this.#handler === null ? this.#recognize(bytes) : bytes;
     if (whole === null) return;
     const { clock, readingTime } = this.#host;
+    this.#firstSlotOfRead = this.#ring.end;
     for (let at = 0; at < whole.length && !this.#discarding && !this.#closed; at += PIECE_BYTES) {
       if (readingTime.isUp) {
         this.#putOff(whole.subarray(at), at > 0);

@@ -9,6 +9,7 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
 import { InputGate } from './input-gate.ts';
 import { ReadingTime } from './reading-time.ts';
+import type { RequestInterceptor } from './request-interceptor.ts';
 import { ConnectionReports, type RequestReporter } from './request-reporter.ts';
 
 /** So many connections past the limit are kept open, so long, to learn their protocol. */
@@ -21,6 +22,8 @@ export interface ClientPortOptions {
   limits?: Partial<ClientLimits> | undefined;
   /** Absent if the node reports no requests. */
   reporter?: RequestReporter | undefined;
+  /** Absent if no parent can arm the faults of a client's link. */
+  interceptor?: RequestInterceptor | undefined;
   /** Serves the connection from now on. */
   serve(connection: ClientConnection, protocol: 'jsonLines' | 'resp'): ProtocolHandler;
   /** Serves the stream. It is paused, and the bytes that were read are put back. */
@@ -119,7 +122,8 @@ export class ClientPort implements ConnectionHost {
     this.#acceptedTotal++;
     this.#hasAccepted = true;
     const connection = new ClientConnection(this, stream, this.#nextId++);
-    const { reporter } = this.#options;
+    const { reporter, interceptor = null } = this.#options;
+    connection.interceptor = interceptor;
     if (reporter !== undefined) connection.reports = new ConnectionReports(reporter, connection);
     this.#connections.add(connection);
   }

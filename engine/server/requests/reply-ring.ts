@@ -24,6 +24,11 @@ export class ReplyRing {
     return this.#head;
   }
 
+  /** The slot that the next request will get. */
+  get end(): number {
+    return this.#tail;
+  }
+
   /** Reserved and not yet taken. */
   get outstanding(): number {
     return this.#tail - this.#head;
@@ -58,13 +63,13 @@ export class ReplyRing {
     this.#replyBytes += reply.length;
   }
 
-  /** Takes all replies up to the first one that is missing. Neighbouring short strings are joined. */
-  take(): Reply[] {
+  /** Takes all replies up to the first one that is missing, or to the slot `end`. Neighbouring short strings are joined. */
+  take(end = this.#tail): Reply[] {
     const slots = this.#slots;
     const mask = slots.length - 1;
     const chunks: Reply[] = [];
     let text = '';
-    for (; this.#head < this.#tail; this.#head++) {
+    for (; this.#head < end; this.#head++) {
       const reply = slots[this.#head & mask];
       if (reply === undefined || typeof reply === 'number') break;
       slots[this.#head & mask] = undefined;

@@ -2,6 +2,7 @@
 // parent. The report of a reply leaves before the reply does, so a client that kills the node cannot overtake it.
 
 import type { Clock } from '../../platform/clock.ts';
+import type { ClientFault } from '../../protocol/control/client-fault.ts';
 import type {
   ReplySummary,
   RequestReport,
@@ -88,6 +89,9 @@ export class ConnectionReports {
   /** By reply slot, in ascending order. */
   readonly #open = new Map<number, OpenRequest>();
   #expected: OpenRequest | null = null;
+  /** By reply slot: the requests whose reply is reported, and not yet written to the connection. */
+  readonly #unsent = new Map<number, OpenRequest>();
+  #withheldFrom = Number.POSITIVE_INFINITY;
 
   constructor(reporter: RequestReporter, connection: ReportedConnection) {
     this.#reporter = reporter;
@@ -115,6 +119,40 @@ export class ConnectionReports {
     if (request !== undefined) this.#reporter.update(request.report, changes);
   }
 
+  /** Marks the request that has arrived last. Its slot need not be reserved yet. */
+  struck(slot: number, kind: ClientFault): void {
+    const request = this.#expected ?? this.#open.get(slot);
+    if (request !== undefined) this.#reporter.update(request.report, { fault: { kind } });
+  }
+
+  released(slot: number): void {
+    const request = this.#expected ?? this.#open.get(slot);
+    const releasedAt = this.#reporter.clock.wallTime();
+    if (request !== undefined)
+      this.#reporter.update(request.report, { fault: { kind: 'hold-request', releasedAt } });
+  }
+
+  /** Notes that no reply from this slot on will leave, including those that are ready. */
+  withhold(fromSlot: number): void {
+    this.#withheldFrom = fromSlot;
+    for (const [slot, request] of this.#unsent) {
+      if (slot < fromSlot) continue;
+      delete request.report.reply;
+      this.#open.set(slot, request);
+      this.#reporter.update(request.report, {});
+    }
+  }
+
+  /** Notes that the connection has written its replies. */
+  flushed(): void {
+    this.#unsent.clear();
+  }
+
+  /** Sends the pending reports of all connections. */
+  flush(): void {
+    this.#reporter.flush();
+  }
+
   replied(slot: number, reply: string | Uint8Array): void {
     const request = this.#open.get(slot);
     if (request === undefined) return;
@@ -123,13 +161,18 @@ export class ConnectionReports {
       return;
     }
     request.heldReply = request.summarizeReply(reply);
+    const { fault } = request.report;
+    if (fault?.kind === 'lose-reply')
+      this.#reporter.update(request.report, { fault: { ...fault, lostReply: request.heldReply } });
     const sent = {
       at: this.#reporter.clock.wallTime(),
       ...(this.#connection.inputEnded && { isAfterClose: true as const }),
     };
-    for (const [first, { report, heldReply }] of this.#open) {
-      if (heldReply === undefined) break;
+    for (const [first, oldest] of this.#open) {
+      const { report, heldReply } = oldest;
+      if (heldReply === undefined || first >= this.#withheldFrom) break;
       this.#open.delete(first);
+      this.#unsent.set(first, oldest);
       this.#reporter.update(report, { reply: { ...heldReply, ...sent } });
     }
   }

@@ -1,6 +1,7 @@
 // Starts, pauses, stops and kills one node's process, and talks to it. Its state is never guessed: it is `running` when the
 // process has said so, and `stopped` or `crashed` after the process's exit event.
 
+import type { ClientFaultTrigger, Strike } from '../../../engine/protocol/control/client-fault.ts';
 import { ExitCode, type NodeAction, type NodeMessage } from '../../../engine/protocol/control/control.ts';
 import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
@@ -43,6 +44,7 @@ export interface ManagedNodeListener {
   onEvents(events: readonly NodeEvent[]): void;
   /** In step mode: the peer messages that it would have sent. */
   onHeld?(messages: readonly CapturedMessage[]): void;
+  onStrike?(nodeId: NodeId, strike: Strike): void;
   /** What its process prints to standard error. */
   onLine?(line: string, nodeId: NodeId): void;
   /** Something that the user should know. `nodeId` is null when it is not about one node. */
@@ -287,6 +289,18 @@ export class ManagedNode {
     await this.#requests.send({ type: 'armKill', trigger });
   }
 
+  /** Replaces the armed faults of clients' links. A paused node does so when it is resumed. */
+  async armClientFaults(triggers: readonly ClientFaultTrigger[]): Promise<void> {
+    this.mustBeAlive();
+    await this.#requests.send({ type: 'armClientFaults', triggers });
+  }
+
+  /** Executes a held request, and resolves when it has its result. */
+  async releaseRequest(triggerId: number): Promise<void> {
+    this.mustBeAlive();
+    await this.#requests.send({ type: 'releaseRequest', triggerId });
+  }
+
   /** How often the node reports its status, in milliseconds. 0: never. */
   async setStatusInterval(intervalMs: number): Promise<void> {
     this.mustAnswer();
@@ -365,6 +379,9 @@ export class ManagedNode {
       }
       case 'held':
         this.#options.listener.onHeld?.(message.messages);
+        break;
+      case 'struck':
+        this.#options.listener.onStrike?.(this.nodeId, message.strike);
         break;
       case 'stepped':
       case 'done':

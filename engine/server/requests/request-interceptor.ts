@@ -1,0 +1,104 @@
+// Selects requests at their arrival, and strikes them with the armed faults of a client's link. Both protocols offer it
+// each read or write of keys that they are about to execute.
+
+import type { ByteString } from '../../protocol/bytes/byte-string.ts';
+import type { ClientFaultTrigger, Strike, TriggerTokens } from '../../protocol/control/client-fault.ts';
+import type { ClientConnection } from './client-connection.ts';
+import type { DescribedRequest } from './request-reporter.ts';
+
+/** A request that has not been executed yet. A transaction is one request. */
+export interface ArrivedRequest {
+  connection: ClientConnection;
+  /** The slot of its reply. */
+  slot: number;
+  description: DescribedRequest;
+  /** All keys that it names, unabridged. */
+  keys: readonly ByteString[];
+  execute(): void;
+  /** Makes the later requests of the connection wait. */
+  suspend(): void;
+  /** Ends `suspend`. */
+  resume(): void;
+}
+
+export class RequestInterceptor {
+  readonly #tokens: TriggerTokens;
+  readonly #onStrike: (strike: Strike) => void;
+  #triggers: readonly ClientFaultTrigger[] = [];
+  /** By trigger ID. */
+  readonly #held = new Map<number, ArrivedRequest>();
+
+  constructor(tokens: TriggerTokens, onStrike: (strike: Strike) => void) {
+    this.#tokens = tokens;
+    this.#onStrike = onStrike;
+  }
+
+  /** While this is false, the protocols need not call `intercept`. */
+  get isArmed(): boolean {
+    return this.#triggers.length > 0;
+  }
+
+  /** Replaces the triggers. Held requests stay held. */
+  arm(triggers: readonly ClientFaultTrigger[]): void {
+    this.#triggers = triggers;
+  }
+
+  /** Returns true if a fault has struck the request. The caller must then not execute it. */
+  intercept(request: ArrivedRequest): boolean {
+    const trigger = this.#claimTrigger(request);
+    if (trigger === undefined) return false;
+    const { connection, slot, description } = request;
+    this.#onStrike({ triggerId: trigger.id, client: description.clientName, text: description.text });
+    connection.reports?.struck(slot, trigger.fault);
+    request.suspend();
+    switch (trigger.fault) {
+      case 'lose-request':
+        connection.sever(slot - 1);
+        break;
+      case 'lose-reply':
+        connection.sever(slot);
+        request.execute();
+        break;
+      case 'hold-request':
+        this.#held.set(trigger.id, request);
+        break;
+    }
+    return true;
+  }
+
+  /** Executes the request that the trigger holds, if there is one, and resolves when it has its result. */
+  release(triggerId: number): Promise<void> {
+    const request = this.#held.get(triggerId);
+    if (request === undefined) return Promise.resolve();
+    this.#held.delete(triggerId);
+    const { connection, slot, description } = request;
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        connection.reports?.flush();
+        resolve();
+      };
+      connection.reports?.released(slot);
+      // The node does not serve a read whose connection has closed.
+      if (connection.closed && !description.isWrite) finish();
+      else connection.whenAnswered(slot, finish);
+      request.execute();
+      request.resume();
+    });
+  }
+
+  /** Every trigger counts the request. If several are due, the oldest strikes and the others remain due. */
+  #claimTrigger(request: ArrivedRequest): ClientFaultTrigger | undefined {
+    const due = this.#triggers.filter(
+      (trigger) => isSelected(request, trigger) && this.#tokens.count(trigger.tokenPath) >= trigger.nth,
+    );
+    const claimed = due.find(({ tokenPath }) => this.#tokens.claim(tokenPath));
+    this.#triggers = this.#triggers.filter((trigger) => trigger !== claimed);
+    return claimed;
+  }
+}
+
+function isSelected(request: ArrivedRequest, { client, keys }: ClientFaultTrigger): boolean {
+  if (client !== null && client !== request.description.clientName) return false;
+  if (keys === null) return true;
+  return request.keys.some((key) => ('only' in keys ? key === keys.only : key.startsWith(keys.prefix)));
+}
