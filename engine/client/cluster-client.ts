@@ -70,6 +70,7 @@ export class ClusterClient implements Client, Pick<Client, KeyOperationName> {
     const link = {
       connectTimeoutMs: options.connectTimeoutMs ?? 1_000,
       password: options.password ?? dial.password ?? null,
+      name: options.name,
       route: options.route ?? ((address: string) => address),
       dial,
     };

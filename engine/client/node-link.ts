@@ -35,6 +35,7 @@ export interface NodeLinkOptions {
   connectTimeoutMs: number;
   /** The password to send before the first request, or null. */
   password: string | null;
+  name?: string | undefined;
   route: Route;
   dial: Dial;
 }
@@ -159,10 +160,11 @@ export class NodeLink {
     if (socket !== this.#socket) return;
     this.#clearConnectTimer();
     this.state = 'open';
-    const { password } = this.#options;
+    const { password, name, dial } = this.#options;
     if (needsProbe(this.address, password)) this.send(PROBE);
     if (password !== null) this.send(authentication(password));
-    if (this.#options.dial.isFromApp) this.send(GREETING);
+    if (name !== undefined) this.send(introduction(name));
+    if (dial.isFromApp) this.send(GREETING);
     this.#listener.linkOpened(this);
   }
 
@@ -235,6 +237,10 @@ export function needsProbe(address: string, password: string | null): boolean {
 const PROBE: Exchange = { line: '{"command":"ping"}', isGate: true, answered: () => {}, lost: () => {} };
 
 const GREETING: Exchange = { line: APP_GREETING, answered: () => {}, lost: () => {} };
+
+function introduction(name: string): Exchange {
+  return { line: JSON.stringify({ command: 'ping', client_name: name }), answered: () => {}, lost: () => {} };
+}
 
 /** Its reply can be ignored: if the password is wrong, every request after it gets an error that says so. */
 function authentication(password: string): Exchange {

@@ -13,6 +13,7 @@ interface RedisOptions {
   deadlineMs: number;
   route?: Route;
   password?: string | undefined;
+  name?: string | undefined;
   traceId?: number | undefined;
 }
 
@@ -29,12 +30,14 @@ export function sendRedis(
     deadlineMs,
     route = (same) => same,
     password = dial.password,
+    name,
     traceId = dial.isFromApp ? APP_TRACE_ID : undefined,
   }: RedisOptions,
 ): Promise<ByteString> {
   // Each of these has a reply of one line.
   const preamble = [
     ...(password ? [['AUTH', password]] : []),
+    ...(name === undefined ? [] : [['CLIENT', 'SETNAME', name]]),
     ...(traceId === undefined ? [] : [['RAFT', 'TRACE', String(traceId)]]),
   ];
   return new Promise((resolve, reject) => {

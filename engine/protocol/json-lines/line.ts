@@ -124,6 +124,8 @@ export interface PingRequest {
   id: RequestId;
   /** Set if the connection belongs to the app that manages the node. */
   isFromApp?: true;
+  /** Names the connection. */
+  clientName?: string;
 }
 
 /** Subscribes to the changes of a key or prefix, from now or from a revision. Any node can serve it. */

@@ -29,12 +29,14 @@ import {
   wordOf,
 } from './body.ts';
 import { clientIdOf, isUuid } from './client-id.ts';
+import { CLIENT_NAME_RULE, isClientName } from './client-name.ts';
 import {
   type Consistency,
   DEFAULT_JSON_LIMITS,
   type ErrorCode,
   type JsonLimits,
   type PageForm,
+  type PingRequest,
   type RefusedRequest,
   type Request,
   type RequestId,
@@ -179,6 +181,19 @@ function watchOf(id: RequestId, body: Body, { limits }: ParseContext): WatchRequ
   };
 }
 
+function pingOf(
+  id: RequestId,
+  { quorumlab_app: isFromApp, client_name: clientName = null }: Body,
+): PingRequest {
+  if (clientName !== null && !isClientName(clientName)) invalid(`"client_name" must be ${CLIENT_NAME_RULE}`);
+  return {
+    type: 'ping',
+    id,
+    ...(isFromApp === true && { isFromApp }),
+    ...(clientName !== null && { clientName }),
+  };
+}
+
 function requestOf(id: RequestId, name: unknown, body: Body, context: ParseContext): ParsedRequest {
   if (name === 'get') {
     const key = keyOf(body, context);
@@ -237,7 +252,7 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
     case 'status':
       return { type: 'status', id };
     case 'ping':
-      return body.quorumlab_app === true ? { type: 'ping', id, isFromApp: true } : { type: 'ping', id };
+      return pingOf(id, body);
     case undefined:
       return invalid('"command" is missing');
     default:

@@ -16,7 +16,7 @@ export function isReported(request: WriteRequest | JsonRead): boolean {
   return request.type !== 'write' || request.proposal.command.type !== 'openSession';
 }
 
-export function describeRequest(request: WriteRequest | JsonRead): DescribedRequest {
+export function describeRequest(request: WriteRequest | JsonRead, clientName = ''): DescribedRequest {
   const { command, text, keys } = contentOf(request);
   const start = opening(request.id).length;
   return {
@@ -24,7 +24,7 @@ export function describeRequest(request: WriteRequest | JsonRead): DescribedRequ
     text: reportedText(text),
     keys: reportedKeys(keys),
     isWrite: request.type === 'write',
-    clientName: '',
+    clientName,
     ...(request.type === 'write' && { fingerprint: writeFingerprint(request) }),
     summarizeReply: (reply) => summarizeReply(fieldsOf(reply, start)),
   };

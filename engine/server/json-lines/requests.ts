@@ -83,9 +83,9 @@ const WATCHES_PER_CONNECTION_MAX = 256;
 const PATTERN_TOO_SLOW = 'matching the pattern against long keys takes too long; use a shorter pattern';
 const NO_ID: Identified = { id: null };
 
-function report(request: DataRequest, { connection: { reports }, slot }: Place): void {
+function report(request: DataRequest, { connection: { reports, name }, slot }: Place): void {
   if (!isReported(request)) return;
-  reports?.received(() => describeRequest(request));
+  reports?.received(() => describeRequest(request, name));
   reports?.reserved(slot);
 }
 
@@ -167,6 +167,7 @@ export class JsonRequests {
         this.statusWaiters.add(() => sendReply(to, this.#options.statusReply(to.id)));
         return;
       case 'ping':
+        if (request.clientName !== undefined) to.connection.name = request.clientName;
         if (request.isFromApp) to.connection.markAsApp?.();
         sendReply(to, pingReply(to.id));
         return;
@@ -227,7 +228,7 @@ export class JsonRequests {
     const arrived: ArrivedRequest = {
       connection,
       slot,
-      description: describeRequest(request),
+      description: describeRequest(request, connection.name),
       keys: contentOf(request).keys,
       execute: () => this.#execute(request, to),
       suspend: () => {

@@ -22,6 +22,7 @@ export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
   readonly reports?: ConnectionReports | null;
   readonly interceptor?: RequestInterceptor | null;
+  name?: string;
   markAsApp?(): void;
   reply(slot: number, reply: string | Uint8Array): void;
   hasRoomFor(slot: number): boolean;

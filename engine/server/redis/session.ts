@@ -144,7 +144,6 @@ export class RespSession implements Requester {
   /** This and `lastCommandAt` are monotonic. */
   readonly connectedAt: number;
   version: RespVersion = 2;
-  name: ByteString = '';
   libraryName: ByteString = '';
   libraryVersion: ByteString = '';
   /** Set by READONLY: a follower answers reads from its own state, which may be stale. */
@@ -197,6 +196,14 @@ export class RespSession implements Requester {
     this.owed = new OwedReplies(connection, node.replyBytesOwedMax, bytesOf);
     this.authenticated = node.password === null;
     handler.restrict(!this.authenticated);
+  }
+
+  get name(): ByteString {
+    return this.connection.name;
+  }
+
+  set name(name: ByteString) {
+    this.connection.name = name;
   }
 
   get closed(): boolean {

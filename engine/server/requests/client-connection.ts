@@ -56,9 +56,11 @@ export class ClientConnection implements GatedConnection {
   replyEncoding: 'utf8' | 'latin1' = 'utf8';
   /** Called when the client has read enough replies that there is room for more. Set by the protocol. */
   onDrained: (() => void) | null = null;
-  /** Null if the node reports no requests, or if the client is the app. */
+  /** The name that the client has given itself in either protocol, or an empty string. */
+  name = '';
+  /** Null if the node reports no requests, or if the client is the app without a name. */
   reports: ConnectionReports | null = null;
-  /** Null if the node has no faults of a client's link, or if the client is the app. */
+  /** Null if the node has no faults of a client's link, or if the client is the app without a name. */
   interceptor: RequestInterceptor | null = null;
   #isFromApp = false;
   /** The slot of the first request of the latest read from the stream. */
@@ -124,9 +126,17 @@ export class ClientConnection implements GatedConnection {
     return this.#handler !== null && !this.#isFromApp && !this.#inputEnded;
   }
 
-  /** Notes that the client has identified itself as the app that manages the node. */
+  get isFromApp(): boolean {
+    return this.#isFromApp;
+  }
+
+  /**
+   * Notes that the client has identified itself as the app that manages the node. A connection that already has a name
+   * belongs to a named client of the console, whose requests are reported and can be struck by faults.
+   */
   markAsApp(): void {
     this.#isFromApp = true;
+    if (this.name !== '') return;
     this.reports = null;
     this.interceptor = null;
   }
