@@ -1,4 +1,4 @@
-// Draws writes of keys that expire, and of two keys that are only written together. harness/simulator/checkers/expiry.ts checks them.
+// Draws writes of keys that expire, and of two keys that are only written together. test/harness/simulator/checkers/expiry.ts checks them.
 
 import type { Random } from '../../../engine/platform/random.ts';
 import type { Command, Expiry, Operation } from '../../../engine/protocol/operations/command.ts';
