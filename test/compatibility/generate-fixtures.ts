@@ -209,7 +209,7 @@ async function recordRequests(directory: string): Promise<string> {
     await cluster.kill('leader');
     await client.set('order', 'paid');
     await client.get('order');
-    await cluster.saveRecording(file, { requests: true });
+    await cluster.saveRecording(file, { withRequests: true });
   } finally {
     await cluster.stop();
   }
