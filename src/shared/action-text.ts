@@ -16,6 +16,7 @@ import type { Action, ActionDetails, ActionRequest, PlacedLink } from '../analys
 import { describeOutlook } from '../analysis/model/covered-damage.ts';
 import { type ExitCause, exitCause } from '../analysis/model/exit-cause.ts';
 import { listed } from '../checkers/messages/sentences.ts';
+import { armedFaultText, selectionWords, strikeText } from './client-fault-text.ts';
 import { nodeName } from './node-names.ts';
 
 type Kind = Action['kind'];
@@ -163,6 +164,17 @@ const PHRASES: { [K in Kind]: Phrases<K> } = {
     row: partitionRow,
     status: (nodeIds) => `Partitioned: ${listOf(nodeIds)} isolated`,
     effect: 'was partitioned',
+  },
+  armClientFault: { label: "Arming a fault of a client's link", line: armedFaultText },
+  clientFault: {
+    label: "The fault of a client's link",
+    line: strikeText,
+    name: ({ fault }) =>
+      ({ 'lose-request': 'lost request', 'lose-reply': 'lost reply', 'hold-request': 'held request' })[fault],
+  },
+  releaseRequest: {
+    label: 'The release',
+    line: (action, names) => `Released the held request${selectionWords(action)} at ${names}`,
   },
   clear: {
     label: 'Removing faults',

@@ -1,7 +1,7 @@
-// Checks the arguments that select a kill point and a write. A misspelled option would otherwise select any write.
+// Checks the arguments that select a write or a request for a fault. A misspelled option would otherwise select any.
 import { KILL_POINTS } from '../../engine/protocol/control/kill-point.ts';
 import type { KillRequest } from '../backend/cluster/kill-point-text.ts';
-import type { KillOptions, KillPoint } from './test-cluster.ts';
+import type { ClientFaultOptions, KillOptions, KillPoint } from './test-cluster.ts';
 
 /** Throws a RangeError unless `options` is an object that has only these fields. */
 export function requireOptions(options: unknown, subject: string, names: readonly string[]): void {
@@ -22,14 +22,24 @@ export function killRequestOf(point: KillPoint, options: KillOptions): KillReque
   if (!KILL_POINTS.includes(point))
     throw new RangeError(`unknown point ${shown(point)}; valid points: ${KILL_POINTS.join(', ')}`);
   requireOptions(options, 'killAt', ['key', 'prefix', 'nth']);
+  requireSelection(options);
   const { key, prefix, nth } = options;
-  for (const [name, value] of Object.entries({ key, prefix })) {
+  return { point, key, prefix, nth };
+}
+
+/** Throws a RangeError for an invalid option. `method` is the name that the error shows. */
+export function requireClientFaultOptions(method: string, options: ClientFaultOptions): void {
+  requireOptions(options, method, ['client', 'key', 'prefix', 'nth']);
+  requireSelection(options);
+}
+
+function requireSelection({ client, key, prefix, nth }: ClientFaultOptions): void {
+  for (const [name, value] of Object.entries({ client, key, prefix })) {
     if (value !== undefined && (typeof value !== 'string' || value === ''))
       throw new RangeError(`"${name}" must be a string that is not empty, not ${shown(value)}`);
   }
   if (key !== undefined && prefix !== undefined) throw new RangeError('pass either "key" or "prefix"');
   requirePositive('nth', nth);
-  return { point, key, prefix, nth };
 }
 
 function shown(value: unknown): string {

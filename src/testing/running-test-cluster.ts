@@ -2,6 +2,7 @@
 
 import { type Client, createClient } from '../../engine/client/client.ts';
 import type { ClientOptions } from '../../engine/client/options.ts';
+import type { ClientFault } from '../../engine/protocol/control/client-fault.ts';
 import { crashedWith } from '../analysis/model/exit-cause.ts';
 import type { KillPoints } from '../backend/cluster/kill-points.ts';
 import type { Supervisor } from '../backend/cluster/supervisor.ts';
@@ -13,7 +14,7 @@ import { SentinelServer } from '../cluster/sentinel/sentinel-server.ts';
 import { outcomeText } from '../shared/requests/request-rows.ts';
 import { builtFiles } from './built-files.ts';
 import type { FailureSource } from './failure-files.ts';
-import { killRequestOf } from './kill-options.ts';
+import { killRequestOf, requireClientFaultOptions, requireOptions } from './kill-options.ts';
 import {
   CORRUPT_RECORD,
   CUT_OFF,
@@ -37,7 +38,9 @@ import { requireState, selectNodes, waitForLeader } from './targets.ts';
 import type {
   Affected,
   AnyTarget,
+  ArmedClientFault,
   ArmedKill,
+  ClientFaultOptions,
   KillOptions,
   KillPoint,
   RecordingOptions,
@@ -238,6 +241,35 @@ export class RunningTestCluster implements TestCluster {
     // A test that has timed out, or that does not await the kill, never shows this error.
     killed.catch((error: Error) => process.emitWarning(error.message));
     return { killed };
+  }
+
+  loseRequest(options: ClientFaultOptions = {}): Promise<ArmedClientFault> {
+    return this.#armClientFault('loseRequest', 'lose-request', options);
+  }
+
+  loseReply(options: ClientFaultOptions = {}): Promise<ArmedClientFault> {
+    return this.#armClientFault('loseReply', 'lose-reply', options);
+  }
+
+  holdRequest(options: ClientFaultOptions = {}): Promise<ArmedClientFault> {
+    return this.#armClientFault('holdRequest', 'hold-request', options);
+  }
+
+  async #armClientFault(
+    method: string,
+    fault: ClientFault,
+    options: ClientFaultOptions,
+  ): Promise<ArmedClientFault> {
+    requireClientFaultOptions(method, options);
+    const { struck } = await this.#inTurn(() => this.#supervisor.clientFaults.arm({ ...options, fault }));
+    struck.catch((error: Error) => process.emitWarning(error.message));
+    return { struck };
+  }
+
+  async releaseRequests(options: Pick<ClientFaultOptions, 'client'> = {}): Promise<number> {
+    requireOptions(options, 'releaseRequests', ['client']);
+    requireClientFaultOptions('releaseRequests', options);
+    return this.#inTurn(() => this.#supervisor.clientFaults.release(options.client));
   }
 
   /** Calls `act` after the pending calls. It is not part of the public interface. */

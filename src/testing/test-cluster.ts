@@ -36,6 +36,24 @@ export interface ArmedKill {
   killed: Promise<number>;
 }
 
+/** Selects a read or write of keys, by any client but those of the window. A transaction is one request. */
+export interface ClientFaultOptions {
+  /** The client's `name`, or its Redis client name. */
+  client?: string | undefined;
+  key?: string | undefined;
+  prefix?: string | undefined;
+  /** The position of the request among the selected ones that arrive after the call. Default: 1. */
+  nth?: number | undefined;
+}
+
+export interface ArmedClientFault {
+  /**
+   * Resolves when the selected request has arrived, to its node, its client's name and its abridged command. Rejects if
+   * the fault is disarmed first.
+   */
+  struck: Promise<{ node: number; client: string; text: string }>;
+}
+
 export interface TestRequest extends ClientRequest {
   /** What the nodes observed, in words, such as `OK` or `committed, no reply: n1 was killed`. */
   outcome: string;
@@ -93,6 +111,17 @@ export interface TestCluster {
    * disarm it.
    */
   killAt(point: KillPoint, options?: KillOptions): Promise<ArmedKill>;
+  /**
+   * Closes the connection of the selected request, which is never executed. Like `loseReply` and `holdRequest`, it
+   * resolves when it is armed and strikes once. `heal()` and `stop()` disarm it.
+   */
+  loseRequest(options?: ClientFaultOptions): Promise<ArmedClientFault>;
+  /** Executes the selected request, and closes its connection before any of its reply leaves. */
+  loseReply(options?: ClientFaultOptions): Promise<ArmedClientFault>;
+  /** Holds the selected request, and those behind it on its connection, until `releaseRequests()` or `heal()`. */
+  holdRequest(options?: ClientFaultOptions): Promise<ArmedClientFault>;
+  /** Executes the held requests, of all clients or of one, even if a client has left. Resolves to their number. */
+  releaseRequests(options?: Pick<ClientFaultOptions, 'client'>): Promise<number>;
   /** Pauses the node's process. Its connections stay open, but it does not respond. */
   pause<T extends AnyTarget = Target>(node?: T): Promise<Affected<T>>;
   /** Starts the node. A node that is running is stopped gracefully first. */

@@ -1,6 +1,7 @@
 // The actions of `POST /clusters/ID/ACTION`. Each calls the test cluster's method of the same name, which checks its values.
 import type {
   AnyTarget,
+  ArmedClientFault,
   DiskFaultName,
   KillOptions,
   KillPoint,
@@ -38,6 +39,19 @@ function fault(
       const { node = 'leader' } = body;
       const affected = await inject(cluster, node as AnyTarget, body);
       return Array.isArray(affected) ? { nodes: affected } : { node: affected };
+    },
+  };
+}
+
+/** The result of each cluster's last fault of a client's link. */
+const strikes = new WeakMap<TestCluster, ArmedClientFault['struck']>();
+
+function clientFault(method: 'loseRequest' | 'loseReply' | 'holdRequest'): Action {
+  return {
+    fields: ['client', 'key', 'prefix', 'nth'],
+    async perform(cluster, options) {
+      strikes.set(cluster, (await cluster[method](options)).struck);
+      return {};
     },
   };
 }
@@ -81,6 +95,21 @@ const ACTIONS: Readonly<Record<string, Action>> = {
       if (killed === undefined) throw new Refusal(400, 'no kill has been armed; use kill-at first');
       return { node: await killed };
     },
+  },
+  'lose-request': clientFault('loseRequest'),
+  'lose-reply': clientFault('loseReply'),
+  'hold-request': clientFault('holdRequest'),
+  struck: {
+    fields: [],
+    async perform(cluster) {
+      const struck = strikes.get(cluster);
+      if (struck !== undefined) return struck;
+      throw new Refusal(400, 'no fault has been armed; use lose-request, lose-reply or hold-request first');
+    },
+  },
+  'release-requests': {
+    fields: ['client'],
+    perform: async (cluster, options) => ({ released: await cluster.releaseRequests(options) }),
   },
   run: {
     fields: ['line'],

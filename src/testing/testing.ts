@@ -18,7 +18,9 @@ export type {
   RunnerOptions,
 } from './every-kill-point-types.ts';
 export type {
+  ArmedClientFault,
   ArmedKill,
+  ClientFaultOptions,
   DiskFaultName,
   KillOptions,
   KillPoint,

@@ -11,6 +11,7 @@ export type Capability =
   | 'loss'
   | 'entries'
   | 'killPoints'
+  | 'clientFaults'
   | 'members'
   | 'timeouts'
   | 'timing'
@@ -90,6 +91,8 @@ export const ETCD_PROFILE = {
     loss: 'etcd links do not support packet loss, because its peers use TCP. Cut or delay the link instead',
     entries: 'etcd does not expose its log entries',
     killPoints: 'etcd cannot be killed at a point of a write. Run "kill leader" without --at',
+    clientFaults:
+      "etcd does not support the faults of a client's link. Kill or pause the client's node instead",
     members: 'etcd membership cannot be changed from Quorumlab. Use etcdctl member add, promote or remove',
     timeouts: 'etcd randomizes its election timeouts, so they cannot be set per node',
     timing:

@@ -5,6 +5,7 @@ import type { ElectionTiming } from '../../../engine/protocol/control/election-t
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { KillPoint } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClientFaultRequest } from './client-fault.ts';
 
 /** A link fault and the node that applies it. */
 export interface PlacedLink {
@@ -16,7 +17,7 @@ export type ActionRequest = ActionDetails & {
   nodeIds: readonly NodeId[];
   /** The leader when the action began. */
   leaderId?: NodeId | undefined;
-  /** The IDs of the actions whose disk or link faults this one removes or replaces. */
+  /** The IDs of the actions whose disk, link or client faults this one removes or replaces. */
   ends?: readonly number[];
 };
 
@@ -45,6 +46,10 @@ export type ActionDetails =
   | { kind: 'disk'; fault: DiskFault }
   | { kind: 'link'; links: readonly PlacedLink[] }
   | { kind: 'partition'; groups: readonly (readonly NodeId[])[] }
+  | (ClientFaultRequest & { kind: 'armClientFault' })
+  /** An armed fault has struck a request at the node. */
+  | (ClientFaultRequest & { kind: 'clientFault' })
+  | (ClientFaultRequest & { kind: 'releaseRequest' })
   /** Removes the fault `faultId`, or else all faults in `scope`. */
   | { kind: 'clear'; scope: 'all' | 'disk' | 'links'; faultId?: string | undefined }
   | { kind: 'heal'; repair: boolean }

@@ -1,7 +1,11 @@
 // The requests of clients other than the app, as the nodes reported them. Times are Unix times in milliseconds.
 // This is a stored format and part of `quorumlab/testing`. Add only optional fields, and check them in `request-lines.ts`.
 
-import type { ReplySummary, RequestSummary } from '../../../engine/protocol/control/request-report.ts';
+import type {
+  ReplySummary,
+  RequestFault,
+  RequestSummary,
+} from '../../../engine/protocol/control/request-report.ts';
 
 /** The most requests in a list. The oldest are dropped first. */
 export const REQUESTS_MAX = 100_000;
@@ -27,6 +31,8 @@ export interface ClientRequest extends RequestSummary {
   noReply?: { at: number; reason: string; isCertain: boolean };
   /** The ID of an earlier write with the same content and client name, whose outcome its client did not learn. */
   repeatOf?: number;
+  /** The fault of the client's link that struck the request. */
+  fault?: RequestFault;
 }
 
 /** A moment before which a node may have received requests that it never reported. */

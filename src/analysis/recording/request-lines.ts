@@ -1,4 +1,5 @@
 // Writes and reads the lines of a recording that hold other programs' requests. They follow all other lines.
+import { CLIENT_FAULTS } from '../../../engine/protocol/control/client-fault.ts';
 import {
   type ClientRequest,
   REQUESTS_MAX,
@@ -30,6 +31,12 @@ export function* requestLines(
 }
 
 const flag = oneOf(true, undefined);
+const replyKind = oneOf('ok', 'error', 'timeout');
+const fault = shape({
+  kind: oneOf(...CLIENT_FAULTS),
+  releasedAt: oneOf(time, undefined),
+  lostReply: oneOf(shape({ kind: replyKind, text }), undefined),
+});
 const request = shape({
   id: integer,
   at: time,
@@ -45,12 +52,10 @@ const request = shape({
   ),
   isUnchanged: flag,
   appliedAs: oneOf(integer, undefined),
-  reply: oneOf(
-    shape({ at: time, kind: oneOf('ok', 'error', 'timeout'), text, isAfterClose: flag }),
-    undefined,
-  ),
+  reply: oneOf(shape({ at: time, kind: replyKind, text, isAfterClose: flag }), undefined),
   noReply: oneOf(shape({ at: time, reason: text, isCertain: oneOf(true, false) }), undefined),
   repeatOf: oneOf(integer, undefined),
+  fault: oneOf(fault, undefined),
 });
 
 export const isRequestList = shape({

@@ -7,6 +7,7 @@ import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/nod
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { type Action, onlyNodeOf } from '../model/action.ts';
+import { pendingAfter } from '../model/client-fault.ts';
 import type {
   ClusterBatch,
   ClusterItem,
@@ -90,6 +91,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     experiment: draft.experiment,
     lesson: draft.lesson,
     ...(draft.faults !== undefined && { faults: draft.faults }),
+    ...(draft.clientFaults?.length && { clientFaults: draft.clientFaults }),
     ...(draft.faultResult !== undefined && { faultResult: draft.faultResult }),
     ...(draft.results !== undefined && { results: draft.results }),
     ...(draft.outages !== undefined && { outages: draft.outages }),
@@ -189,6 +191,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
 }
 
 function applyAction(draft: Draft, action: Action): void {
+  draft.clientFaults = pendingAfter(draft.clientFaults ?? [], action);
   const { items } = draft.feed;
   const position = items.findLastIndex((item) => item.source === 'action' && item.action.id === action.id);
   const begun = items[position];
@@ -219,6 +222,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.failovers = [];
   draft.experiment = null;
   draft.faults = undefined;
+  draft.clientFaults = undefined;
   draft.faultResult = undefined;
   draft.outages = undefined;
   draft.dataLoss = undefined;
@@ -289,7 +293,10 @@ function isAlive(process: ProcessView): boolean {
 }
 
 function applyProcess(draft: Draft, process: ProcessView): void {
-  if (!isAlive(process)) draft.nodes.reconcile();
+  if (!isAlive(process)) {
+    draft.nodes.reconcile();
+    draft.clientFaults = draft.clientFaults?.filter(({ nodeIds }) => !nodeIds.includes(process.nodeId));
+  }
   const known = draft.nodes.get(process.nodeId);
   draft.nodes.set(process.nodeId, known === undefined ? nodeOf(process) : withProcess(known, process));
   if (known?.process.state !== process.state || known.process.failedCommand !== process.failedCommand) {

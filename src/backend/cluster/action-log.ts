@@ -86,9 +86,11 @@ export class ActionLog {
     }
   }
 
-  /** Records an action that is complete as soon as it begins. */
-  record(request: ActionRequest): void {
-    this.#report({ ...this.#begin(request), outcome: 'done' });
+  /** Records an action that is complete as soon as it begins, and returns its ID. */
+  record(request: ActionRequest): number {
+    const action = this.#begin(request);
+    this.#report({ ...action, outcome: 'done' });
+    return action.id;
   }
 
   /**

@@ -10,7 +10,6 @@ import type {
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { APP_KEY_PREFIX } from '../../analysis/model/fault-result.ts';
-import { isResponsive } from '../../analysis/model/process-state.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import {
   armedText,
@@ -19,6 +18,7 @@ import {
   seenWritesText,
   type WriteSelection,
 } from './kill-point-text.ts';
+import { sendToStarted } from './started-nodes.ts';
 
 interface KillPointParts {
   nodes(): readonly ManagedNode[];
@@ -140,18 +140,8 @@ export class KillPoints {
     armed.end(outcomeOf(armed.token.takeWrites()));
   }
 
-  /** Resolves when every responsive node has replied. A paused node reads the request when it is resumed. */
-  async #send(trigger: KillTrigger | null): Promise<void> {
-    const started = this.#parts.nodes().filter(({ alive, view }) => alive && view.state !== 'starting');
-    const replies: Promise<void>[] = [];
-    for (const node of started) {
-      const isAwaited = isResponsive({ process: node.view });
-      const reply = node.armKill(trigger).catch((error: unknown) => {
-        if (isAwaited && node.alive) throw error;
-      });
-      if (isAwaited) replies.push(reply);
-    }
-    await Promise.all(replies);
+  #send(trigger: KillTrigger | null): Promise<void> {
+    return sendToStarted(this.#parts.nodes(), (node) => node.armKill(trigger));
   }
 }
 

@@ -21,11 +21,12 @@ import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/manag
 import { Stepper } from '../../cluster/local/stepper.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { ActionLog } from './action-log.ts';
+import { ClientFaults } from './client-faults.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
-import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
+import { healCluster } from './heal-cluster.ts';
 import { healNode } from './heal-node.ts';
 import { KillPoints } from './kill-points.ts';
 import { NetworkFaults } from './network-faults.ts';
@@ -70,6 +71,7 @@ export class Supervisor {
   );
   readonly faults: FaultInjection;
   readonly killPoints: KillPoints;
+  readonly clientFaults: ClientFaults;
   /** Whether all nodes are being restarted for a reset, a repair or a change of timing. */
   isResetting = false;
   /** Whether the first election after a start of all nodes is left to their timers, even with the usual timing. */
@@ -85,11 +87,13 @@ export class Supervisor {
       refusal: () => this.#unmanagedReason('its messages cannot be held'),
       onRemark: (text) => options.listener.onRemark(text, null),
     });
-    this.killPoints = new KillPoints({
+    const triggerParts = {
       nodes: () => this.#nodes,
       createToken: options.createKillToken,
-      onRemark: (text) => options.listener.onRemark(text, null),
-    });
+      onRemark: (text: string) => options.listener.onRemark(text, null),
+    };
+    this.killPoints = new KillPoints(triggerParts);
+    this.clientFaults = new ClientFaults({ ...triggerParts, actions: this.actions });
     const settings = (nodeId: NodeId): object => ({
       ...panelSettings(nodeId, this.#timing, this.stepper),
       ...options.nodeSettings,
@@ -101,6 +105,7 @@ export class Supervisor {
       this.stepper.processChanged(process);
       this.#report(process);
       this.killPoints.processChanged(process);
+      this.clientFaults.processChanged(process);
       void this.network.endObsolete(process.nodeId);
       if (process.state !== 'crashed') return;
       if (process.exit?.code === ExitCode.powerCut || node?.isLosingPower)
@@ -120,6 +125,7 @@ export class Supervisor {
         onProcess,
         onStatus,
         onHeld: (messages) => this.stepper.hold(messages),
+        onStrike: (nodeId, strike) => this.clientFaults.takeStrike(nodeId, strike),
       },
     });
     const parts = { cluster: this.#cluster, damage: this.#damage, listener: options.listener };
@@ -289,19 +295,9 @@ export class Supervisor {
    */
   async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
-    const ends = this.faults.actionsOf(() => true);
+    const ends = [...this.faults.actionsOf(() => true), ...this.clientFaults.armedActions];
     await this.actions.run({ kind: 'heal', nodeIds: [], repair, ends }, async (actionId) => {
-      this.killPoints.heal();
-      for (const node of this.#nodes) node.wake();
-      if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
-      const healing: Promise<void>[] = [];
-      for (const node of this.#nodes) {
-        healing.push(this.#healNode(node, actionId));
-        // A start sends messages, whose order must not depend on which process is faster.
-        if (this.stepper.isOn) await Promise.allSettled(healing);
-      }
-      await this.#quiesce();
-      throwFailures(await Promise.allSettled(healing));
+      await healCluster(this, (node) => this.#healNode(node, actionId));
       if (repair) await this.#repair.fromLeader();
     });
   }
@@ -335,6 +331,7 @@ export class Supervisor {
       const copy = keep ? await folder.keepCopy() : null;
       this.#timing = USUAL_TIMING;
       this.killPoints.disarm('the cluster was reset');
+      await this.clientFaults.disarm('the cluster was reset');
       this.stepper.clear();
       this.#backToFounders();
       for (const nodeId of this.nodeIds) this.#damage.clear(nodeId);
@@ -388,6 +385,7 @@ export class Supervisor {
   async stopAll(): Promise<void> {
     this.isResetting = false;
     this.killPoints.disarm('the cluster was stopped');
+    void this.clientFaults.disarm('the cluster was stopped');
     this.#changes.end();
     await this.#cluster.stopAll();
   }

@@ -25,6 +25,7 @@ import { campaign } from '../cluster/campaign.ts';
 import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { reportedTiming, type Timing } from '../cluster/timing.ts';
+import { performClientFault } from './client-fault-commands.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
 import { performFault } from './fault-commands.ts';
@@ -81,6 +82,9 @@ export class ClusterCommands {
       case 'fault':
       case 'faultClear':
         return done(await performFault(command, supervisor, view()));
+      case 'clientFault':
+      case 'releaseRequest':
+        return done(await performClientFault(command, supervisor.clientFaults));
       case 'killLeader':
       case 'killLeaderRepeat':
       case 'killLeaderStop':

@@ -37,9 +37,9 @@ export function attributeActions(
     return commanded.filter(({ id }) => id > (startIds[position] ?? 0) && id <= (endId ?? Infinity));
   });
   const attributed = new Set(byCommand.flat());
-  // The draft repeats the command that has armed a kill point.
+  // The draft repeats the command that has armed a kill point or a fault of a client's link.
   const others = actions
-    .filter((action) => !attributed.has(action) && action.kind !== 'killAt')
+    .filter((action) => !attributed.has(action) && action.kind !== 'killAt' && action.kind !== 'clientFault')
     .map((action) => ({
       at: action.kind === 'silence' ? (action.since ?? action.at) : action.at,
       text: actionText(action),

@@ -21,7 +21,7 @@ export function memoryPlatform(
   lessons: LessonSource,
 ): BackendPlatform {
   return {
-    dial: streamDial(open),
+    dial: Object.assign(streamDial(open), { isFromApp: true as const }),
     recordings: memoryRecordingStorage(),
     // A cluster in memory has no next launch.
     demoMarker: { read: () => null, write: () => {} },

@@ -217,13 +217,15 @@ export class RequestLog {
 
 /** `leadMs` converts the report's times to this process's clock. */
 function withReport(known: ClientRequest, report: RequestReport, leadMs: number): ClientRequest {
-  const { entry, applied, reply, closedAt } = report;
+  const { entry, applied, reply, closedAt, fault } = report;
   const { noReply: _, ...request } = known;
   const changed: ClientRequest = request;
   if (entry !== undefined)
     changed.entry = { ...known.entry, ...entry, ...(applied && { fate: 'committed' }) };
   if (applied !== undefined && applied.resultIndex !== entry?.index) changed.appliedAs = applied.resultIndex;
   else if (applied?.isUnchanged) changed.isUnchanged = true;
+  if (fault !== undefined)
+    changed.fault = { ...fault, ...(fault.releasedAt && { releasedAt: fault.releasedAt + leadMs }) };
   if (reply !== undefined) changed.reply = { ...reply, at: reply.at + leadMs };
   else if (closedAt !== undefined)
     changed.noReply = { at: closedAt + leadMs, reason: 'the connection closed', isCertain: true };

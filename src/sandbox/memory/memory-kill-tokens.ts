@@ -1,10 +1,11 @@
 // The tokens of armed kills for nodes in memory. It is the counterpart of engine/node/control/kill-token.ts.
 
+import type { TriggerTokens } from '../../../engine/protocol/control/client-fault.ts';
 import type { KillToken, SeenWrite, WriteTally } from '../../../engine/protocol/control/kill-point.ts';
 
 const ENDED: WriteTally = { count: () => 0, list: () => {} };
 
-export class MemoryKillTokens {
+export class MemoryKillTokens implements TriggerTokens {
   readonly #tallies = new Map<string, WriteTally>();
   #lastId = 0;
 
@@ -20,6 +21,14 @@ export class MemoryKillTokens {
       isClaimedBy: () => false,
       takeWrites: () => ({ count, listed }),
     };
+  }
+
+  count(path: string): number {
+    return this.tallyOf(path).count();
+  }
+
+  claim(path: string): boolean {
+    return this.#tallies.delete(path);
   }
 
   tallyOf(path: string): WriteTally {

@@ -123,6 +123,7 @@ export class MemoryNode {
         ...this.#protocol.callbacks(stepping === true),
         fatal: (code, message) => this.#fail(code, message),
         log: { info: log, warn: log },
+        triggerTokens: this.#parts.killTokens,
         killPoints: {
           tallyOf: (tokenPath) => this.#parts.killTokens.tallyOf(tokenPath),
           kill: (_tokenPath, report) => {

@@ -1,6 +1,7 @@
 // Lists all console commands, in the order of `help`.
 
 import { type CommandHelp, findHelp } from './command-help.ts';
+import { CLIENT_FAULT_COMMANDS } from './commands/client-faults.ts';
 import { CLUSTER_COMMANDS } from './commands/cluster.ts';
 import type { CommandDefinition, CommandOf, Variant } from './commands/definition.ts';
 import { FAULT_COMMANDS } from './commands/faults.ts';
@@ -12,7 +13,7 @@ import { KEY_COMMANDS } from './key-commands.ts';
 const GROUPS = {
   cluster: CLUSTER_COMMANDS,
   nodes: NODE_COMMANDS,
-  faults: FAULT_COMMANDS,
+  faults: [...FAULT_COMMANDS, ...CLIENT_FAULT_COMMANDS],
   steps: [...STEP_COMMANDS, ...SANDBOX_COMMANDS],
 };
 

@@ -38,7 +38,8 @@ export function replyExpectation({ ok, reply = [], shownKeys = [] }: TypedLine):
 /** Returns whether the command's fault waits for a write. A run has no pauses, so an earlier write can trigger it. */
 export function awaitsTrigger({ command, ok }: TypedLine, after: ClusterView): boolean {
   const isPending = after.faultResult?.faults.some(({ awaits, endedAt }) => awaits && endedAt === null);
-  return ok && (command.type === 'killAt' || (command.type === 'fault' && isPending === true));
+  const isArmed = command.type === 'killAt' || command.type === 'clientFault';
+  return ok && (isArmed || (command.type === 'fault' && isPending === true));
 }
 
 /** Returns the expectations that became true after the command. */

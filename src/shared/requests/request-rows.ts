@@ -31,6 +31,19 @@ function noteOf(mark: OutlineMark): RequestRow | [] {
 
 /** Returns what the nodes observed, such as `OK` or `committed, no reply: n1 was killed`. */
 export function outcomeText(request: ClientRequest): string {
+  const { fault, noReply, isWrite } = request;
+  if (fault === undefined) return replyText(request);
+  const { kind, releasedAt, lostReply } = fault;
+  if (kind === 'lose-request') return 'request lost, never executed';
+  if (kind === 'hold-request') {
+    if (releasedAt !== undefined) return `held and released, then ${replyText(request)}`;
+    return noReply === undefined ? 'held' : `held, no reply: ${noReply.reason}`;
+  }
+  if (lostReply === undefined) return replyText(request);
+  return `${isWrite ? `${fateText(request)}, ` : ''}reply lost: ${lostReply.text}`;
+}
+
+function replyText(request: ClientRequest): string {
   const { reply, noReply } = request;
   if (reply === undefined) {
     if (noReply === undefined) return `${fateText(request)}, no reply yet`;
@@ -54,5 +67,5 @@ export function repeatText({ repeatOf }: ClientRequest): string {
 
 /** Returns whether the request is one that the list points out. */
 export function isNotable(request: ClientRequest): boolean {
-  return isCommittedInDoubt(request) || request.repeatOf !== undefined;
+  return isCommittedInDoubt(request) || request.repeatOf !== undefined || request.fault !== undefined;
 }

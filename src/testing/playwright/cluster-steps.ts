@@ -15,6 +15,10 @@ const IS_STEP: Record<keyof TestCluster, boolean> = {
   stop: false,
   kill: true,
   killAt: true,
+  loseRequest: true,
+  loseReply: true,
+  holdRequest: true,
+  releaseRequests: true,
   pause: true,
   restart: true,
   cutOff: true,
@@ -44,6 +48,7 @@ export function withSteps(cluster: TestCluster): TestCluster {
         const call = async (): Promise<unknown> => {
           const result: unknown = await member.apply(cluster, args);
           if (name === 'killAt') noteWhenKilled(result as ArmedKill);
+          else if (name === 'releaseRequests') await note(`Released: ${result}`);
           else if (typeof result === 'number' || Array.isArray(result))
             await note(
               `Affected ${[result]

@@ -201,7 +201,8 @@ function isNotable({ item }: EventRow): boolean {
     const { action } = item;
     // A notice reports the wipe of a diverged node, with the place of its old files.
     const isWipe = action.kind === 'wipe' && !action.hadDiverged;
-    return action.kind === 'corrupt' || isWipe || action.outcome === 'failed';
+    const isOnRequest = action.kind === 'clientFault' || action.kind === 'releaseRequest';
+    return action.kind === 'corrupt' || isWipe || isOnRequest || action.outcome === 'failed';
   }
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
   if (item.source !== 'node') return false;

@@ -47,6 +47,8 @@ export function sentenceOf(item: FeedItem): Sentence {
     case 'failover':
       return failoverSentence(item.failover);
     case 'action': {
+      if (item.action.kind === 'clientFault')
+        return { text: actionText(item.action), kind: 'fault', tone: 'warn', rule: null };
       const tone = item.action.outcome === 'failed' ? 'warn' : 'plain';
       return { text: actionText(item.action), kind: 'you', tone, rule: null };
     }
