@@ -21,6 +21,15 @@ export interface RunnerOptions {
   outputDir?: string | undefined;
   /** Wraps each run, for example in a subtest. It must call `run`. */
   step?: ((title: string, run: () => Promise<void>) => unknown) | undefined;
+  controls?: RunnerControls | undefined;
+}
+
+/** The state of the runner's test, which the body can change while it runs. */
+export interface RunnerControls {
+  /** Returns the body's time limit, or 0 for none. It replaces `runTimeoutMs`. */
+  limitMs(): number;
+  /** If the test is skipped, the sweep ends and rethrows the body's error unchanged. */
+  isSkipped(): boolean;
 }
 
 export interface KillPointSummary {

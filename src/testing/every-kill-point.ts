@@ -13,7 +13,17 @@ import { type PlannedKill, runBody } from './kill-point-run.ts';
 
 type Options = KillPointOptions & RunnerOptions;
 
-const OPTIONS = ['key', 'prefix', 'runsMax', 'only', 'runTimeoutMs', 'clusterOptions', 'outputDir', 'step'];
+const OPTIONS = [
+  'key',
+  'prefix',
+  'runsMax',
+  'only',
+  'runTimeoutMs',
+  'clusterOptions',
+  'outputDir',
+  'step',
+  'controls',
+];
 /** Without `runsMax`, more runs are an error, so that a test neither skips writes nor runs for hours by default. */
 const RUNS_MAX_DEFAULT = 100;
 

@@ -16,8 +16,8 @@ import { RunningTestCluster } from './running-test-cluster.ts';
 export type PlannedKill = NonNullable<KillPointOptions['only']>;
 
 const RUN_TIMEOUT_MS_DEFAULT = 30_000;
-/** A longer timer would fire immediately. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
+/** The body can change its time limit, so the limit is read at this interval. */
+const LIMIT_CHECK_MS = 50;
 const BODY_ENDED = 'the body ended';
 
 /** Rejects with a KillPointError if the body fails, if the kill does not fire, or if the count ends before the body. */
@@ -26,14 +26,18 @@ export async function runBody(
   kill: PlannedKill | null,
   options: KillPointOptions & RunnerOptions,
 ): Promise<KillOutcome> {
-  const { key, prefix, clusterOptions = {}, runTimeoutMs = RUN_TIMEOUT_MS_DEFAULT } = options;
+  const { key, prefix, clusterOptions = {}, controls, runTimeoutMs = RUN_TIMEOUT_MS_DEFAULT } = options;
   const request = kill && { key, prefix, ...kill };
   const cluster = await RunningTestCluster.start(clusterOptions);
   try {
     const armed = await cluster.withKillPoints((killPoints) =>
       request ? killPoints.arm(request, { survivesHeal: true }) : killPoints.countWrites({ key, prefix }),
     );
-    const failure = await failureOf(async () => body(cluster), runTimeoutMs);
+    const failure = await failureOf(
+      async () => body(cluster),
+      () => controls?.limitMs() ?? runTimeoutMs,
+    );
+    if (failure !== null && controls?.isSkipped()) throw failure.cause;
     cluster.disarmKill(BODY_ENDED);
     const outcome = await armed.outcome;
     const isComplete = outcome.hasFired || (request === null && outcome.reason === BODY_ENDED);
@@ -66,14 +70,18 @@ function adoptFrames(error: Error, { stack = '' }: Error): void {
 /** Resolves to null if the body passes in time. */
 async function failureOf(
   body: () => Promise<unknown>,
-  timeoutMs: number,
+  limitMs: () => number,
 ): Promise<{ cause: unknown } | null> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
+  const startedAt = performance.now();
+  let timer: ReturnType<typeof setInterval> | undefined;
   const timeout = new Promise<never>((_, reject) => {
-    const error = new Error(
-      `The body did not finish within ${timeoutMs} ms. To wait longer, set "runTimeoutMs".`,
-    );
-    if (timeoutMs > 0) timer = setTimeout(() => reject(error), Math.min(timeoutMs, TIMER_MS_MAX));
+    timer = setInterval(() => {
+      const timeoutMs = limitMs();
+      if (timeoutMs === 0 || performance.now() - startedAt < timeoutMs) return;
+      reject(
+        new Error(`The body did not finish within ${timeoutMs} ms. To wait longer, set "runTimeoutMs".`),
+      );
+    }, LIMIT_CHECK_MS);
   });
   try {
     await Promise.race([body(), timeout]);
@@ -81,7 +89,7 @@ async function failureOf(
   } catch (cause) {
     return { cause };
   } finally {
-    clearTimeout(timer);
+    clearInterval(timer);
   }
 }
 

@@ -6,24 +6,23 @@ import { everyKillPoint } from '../testing.ts';
 import { attach } from './attachments.ts';
 import { withSteps } from './cluster-steps.ts';
 import type { QuorumlabFixtures } from './fixture-types.ts';
-
-/** The time that a run may take, in addition to its body, to start and stop its cluster and save its replay. */
-const RUN_OVERHEAD_MS_MAX = 120_000;
+import { RunControls } from './run-controls.ts';
 
 export function killPointFixture(
   clusterOptions: TestClusterOptions,
   testInfo: TestInfo,
 ): QuorumlabFixtures['everyKillPoint'] {
   return async (body, options = {}) => {
-    const { only, runTimeoutMs = Math.ceil(testInfo.timeout) } = options;
+    const { only, runTimeoutMs } = options;
     if (only !== undefined && testInfo.config.forbidOnly)
       throw new Error('The option "only" of everyKillPoint is not allowed with forbidOnly. Remove it.');
+    const controls = new RunControls(testInfo, runTimeoutMs);
     const summary = await everyKillPoint(typeof body === 'function' ? inTest(body, testInfo) : body, {
       clusterOptions,
       outputDir: testInfo.outputPath(),
-      step: (title, run) => runAsStep(title, run, runTimeoutMs, testInfo),
+      step: (title, run) => controls.during(() => runAsStep(title, run, testInfo)),
+      controls,
       ...options,
-      runTimeoutMs,
     });
     const { passed, skipped } = summary;
     if (skipped > 0) {
@@ -43,24 +42,11 @@ function inTest(body: KillPointBody, testInfo: TestInfo): KillPointBody {
   };
 }
 
-/** The run has a time limit of its own, so its duration is added to the test's. */
-async function runAsStep(
-  title: string,
-  run: () => Promise<void>,
-  runTimeoutMs: number,
-  testInfo: TestInfo,
-): Promise<void> {
-  const { timeout } = testInfo;
-  const startedAt = performance.now();
-  if (timeout > 0) testInfo.setTimeout(runTimeoutMs && timeout + runTimeoutMs + RUN_OVERHEAD_MS_MAX);
-  try {
-    await test.step(title, () =>
-      run().catch((error: Partial<KillPointError>) => {
-        attach(testInfo, error.attachments ?? []);
-        throw error;
-      }),
-    );
-  } finally {
-    if (timeout > 0) testInfo.setTimeout(timeout + Math.ceil(performance.now() - startedAt));
-  }
+function runAsStep(title: string, run: () => Promise<void>, testInfo: TestInfo): Promise<void> {
+  return test.step(title, () =>
+    run().catch((error: Partial<KillPointError>) => {
+      attach(testInfo, error.attachments ?? []);
+      throw error;
+    }),
+  );
 }
