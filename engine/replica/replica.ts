@@ -407,9 +407,9 @@ export class Replica {
     while (raft.role === 'leader' && clock.now() <= deadline) await wait(clock, POLL_MS);
   }
 
-  /** See `HostLoop.beforeReady`. */
-  inspectReadys(inspect: HostLoop['beforeReady']): void {
-    this.#loop.beforeReady = inspect;
+  /** The parts of the loop that a kill point uses. */
+  get loop(): Pick<HostLoop, 'inspector' | 'holdMessages'> {
+    return this.#loop;
   }
 
   /** Stops the node's work: from now on it answers no client and no peer. */

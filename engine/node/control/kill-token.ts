@@ -9,6 +9,7 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  readSync,
   renameSync,
   unlinkSync,
   writeFileSync,
@@ -18,6 +19,7 @@ import { dirname, join } from 'node:path';
 import type { TriggerTokens } from '../../protocol/control/client-fault.ts';
 import type { NodeMessage } from '../../protocol/control/control.ts';
 import type { KillPointReport, KillToken, SeenWrite, WriteTally } from '../../protocol/control/kill-point.ts';
+import type { JournalRecord, SweepJournal } from '../../protocol/control/sweep.ts';
 import { removeFile } from '../disk/remove-path.ts';
 
 function claimPath(directory: string, pid: number): string {
@@ -29,8 +31,8 @@ function unsentPath(directory: string, pid: number): string {
 }
 
 /** The file `count` has one byte for each selected write, and `listed` one line of JSON for each listed write. */
-function tallyPaths(tokenPath: string): { count: string; listed: string } {
-  return { count: `${tokenPath}.count`, listed: `${tokenPath}.jsonl` };
+function tallyPaths(tokenPath: string): { count: string; listed: string; journal: string } {
+  return { count: `${tokenPath}.count`, listed: `${tokenPath}.jsonl`, journal: `${tokenPath}.journal` };
 }
 
 /** Returns the content of a file and deletes it. A missing file counts as empty. */
@@ -43,8 +45,12 @@ function takeFile(path: string): string {
 
 /** Returns the values of a file with one JSON value per line, and deletes it. */
 function takeLines<T>(path: string): T[] {
+  return parseLines(takeFile(path));
+}
+
+function parseLines<T>(text: string): T[] {
   // The text after the last line break is empty, or a line that a node has not finished.
-  const lines = takeFile(path).split('\n').slice(0, -1);
+  const lines = text.split('\n').slice(0, -1);
   return lines.map((line): T => JSON.parse(line));
 }
 
@@ -62,19 +68,33 @@ function append(path: string, text: string): number {
   }
 }
 
+/** Returns the bytes from an offset on. A file that the parent has deleted counts as empty. */
+function readFrom(path: string, offset: number): Buffer {
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+    const bytes = Buffer.alloc(fstatSync(file).size - offset);
+    return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, offset));
+  } catch {
+    return Buffer.alloc(0);
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
+
 /** Creates a token. The parent process calls this. */
 export function createKillToken(directory: string): KillToken {
   const path = join(directory, `kill-${randomUUID()}`);
   mkdirSync(directory, { recursive: true });
-  const { count, listed } = tallyPaths(path);
-  for (const file of [path, count, listed]) writeFileSync(file, '');
+  const { count, listed, journal } = tallyPaths(path);
+  for (const file of [path, count, listed, journal]) writeFileSync(file, '');
   return {
     path,
     revoke: () => removeFile(path),
     isClaimedBy: (pid) => existsSync(claimPath(directory, pid)),
     takeWrites() {
       const writes = takeLines<SeenWrite>(listed);
-      return { count: takeFile(count).length, listed: writes };
+      return { count: takeFile(count).length, listed: writes, journal: takeLines<JournalRecord>(journal) };
     },
   };
 }
@@ -85,6 +105,20 @@ export function tallyOf(tokenPath: string): WriteTally {
   return {
     count: () => append(count, '.'),
     list: (write) => void append(listed, `${JSON.stringify(write)}\n`),
+  };
+}
+
+/** Returns the journal of a token. An armed node calls this. */
+export function journalOf(tokenPath: string): SweepJournal {
+  const { journal } = tallyPaths(tokenPath);
+  let offset = 0;
+  return {
+    append: (record) => void append(journal, `${JSON.stringify(record)}\n`),
+    readNew() {
+      const bytes = readFrom(journal, offset);
+      offset += bytes.lastIndexOf('\n') + 1;
+      return parseLines(bytes.toString());
+    },
   };
 }
 

@@ -7,7 +7,7 @@ import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-pr
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
 import { type ControlChannel, deliverMessages, unsentRequestMessages } from './control-channel.ts';
-import { claimKillToken, saveUnsent, tallyOf } from './kill-token.ts';
+import { claimKillToken, journalOf, saveUnsent, tallyOf } from './kill-token.ts';
 
 export type { ServedNode };
 
@@ -42,6 +42,7 @@ export function fail(code: number, message: string): void {
 
 export const PROCESS_KILL_POINTS: KillPointHost = {
   tallyOf,
+  journalOf,
   kill(tokenPath, report) {
     if (!claimKillToken(tokenPath, report)) return false;
     afterLastMessages(() => {

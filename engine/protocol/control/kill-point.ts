@@ -1,5 +1,6 @@
 // The moments of a write at which a leader can be killed on request. Only a node's parent process can arm one.
 import type { ByteString } from '../bytes/byte-string.ts';
+import type { JournalRecord, SweepJournal, SweepTarget } from './sweep.ts';
 
 /**
  * `before-replication`: the leader has appended the entry in memory, and has neither sent nor written it.
@@ -19,6 +20,8 @@ export interface KillTrigger {
   nth: number;
   /** Identifies the `KillToken` and its `WriteTally`. */
   tokenPath: string;
+  /** Makes the nodes keep a journal of their clients' writes. A target replaces `point` and `nth`. */
+  sweep?: { target: SweepTarget | null } | undefined;
 }
 
 /** A log entry that a leader appended while a kill was armed, and that may change a key. */
@@ -36,6 +39,8 @@ export interface SeenWrites {
   count: number;
   /** The first selected writes, the first other writes, and each write at which the kill was due. */
   listed: readonly SeenWrite[];
+  /** The journal of a sweep. */
+  journal?: readonly JournalRecord[];
 }
 
 /** Collects the writes of all armed nodes, so that a new leader continues the count. Its calls are synchronous. */
@@ -57,6 +62,8 @@ export interface KillPointReport {
 /** What an armed node needs from its platform. */
 export interface KillPointHost {
   tallyOf(tokenPath: string): WriteTally;
+  /** Absent if the platform runs no sweeps. */
+  journalOf?(tokenPath: string): SweepJournal;
   /** Ends the process with SIGKILL once its last reports are sent. Returns false if the token is no longer valid. */
   kill(tokenPath: string, report: KillPointReport): boolean;
 }

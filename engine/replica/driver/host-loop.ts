@@ -59,14 +59,22 @@ export interface TurnLimits {
   looksMax?: number;
 }
 
+/** Observes the loop while a kill point is armed, and may stop it. */
+export interface LoopInspector {
+  beforeReady(ready: Ready): void;
+  afterReady(): void;
+  /** This leader has appended the entries of a follower's `Propose`. */
+  appendedForwarded(from: number, firstIndex: number): void;
+}
+
 /** After so long, the rest is left for the next turn, so that heartbeats and other clients are heard in between. */
 const TURN_MS_MAX = 25;
 /** Committed entries in one Ready. */
 const APPLIED_AT_ONCE_MAX = 64;
 
 export class HostLoop {
-  /** Inspects each Ready before it is executed, and may stop the loop. Null unless a kill point is armed. */
-  beforeReady: ((ready: Ready) => void) | null = null;
+  inspector: LoopInspector | null = null;
+  #heldMessages: Message[] | null = null;
   readonly #parts: HostLoopParts;
   #peers: Pick<PeerTransport, 'sendNow'> | null = null;
   #diverted: ((messages: readonly Message[]) => void) | null = null;
@@ -124,7 +132,18 @@ export class HostLoop {
     this.#parts.raft.stopPacing();
   }
 
+  /** While true, outgoing messages wait. */
+  holdMessages(isHeld: boolean): void {
+    const held = this.#heldMessages ?? [];
+    this.#heldMessages = isHeld ? held : null;
+    if (!isHeld && held.length > 0 && !this.#stopped) this.send(held);
+  }
+
   send(messages: readonly Message[]): void {
+    if (this.#heldMessages !== null) {
+      this.#heldMessages.push(...messages);
+      return;
+    }
     const { clock, time, history, events } = this.#parts;
     const sentAt = clock.now();
     time.tell(messages);
@@ -145,7 +164,10 @@ export class HostLoop {
       time.heard(message);
       if (message.type === 'Propose') message.entries = time.admit(message.entries);
       this.#parts.recovery?.beforeStep(message);
+      const { lastIndex } = raft.log;
       raft.step(message);
+      if (message.type === 'Propose' && raft.log.lastIndex > lastIndex)
+        this.inspector?.appendedForwarded(message.from, lastIndex + 1);
       this.#parts.recovery?.afterStep(message);
       if (message.type === 'Heartbeat') history.heard(message);
       if (message.type === 'InstallSnapshotResponse') snapshots.answered(message);
@@ -172,9 +194,10 @@ export class HostLoop {
     if (this.#diverted === null) this.#pacer.pace(startedAt);
     while (raft.hasReady() && !this.#stopped) {
       const ready = raft.ready(this.#appliedAtOnceMax);
-      this.beforeReady?.(ready);
+      this.inspector?.beforeReady(ready);
       if (this.#stopped) break;
       this.#carryOut(ready);
+      this.inspector?.afterReady();
       if (clock.now() - startedAt < this.#turnMsMax) continue;
       this.wake();
       break;

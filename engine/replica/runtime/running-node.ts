@@ -18,10 +18,10 @@ import { EntryKind, type NodeId } from '../../raft/types.ts';
 import { RequestInterceptor } from '../../server/requests/request-interceptor.ts';
 import type { LogStoreError } from '../../storage/types.ts';
 import { createCore } from '../driver/core.ts';
-import { KillPointDetector } from '../driver/kill-point-detector.ts';
 import { configurationOf } from '../driver/raft-options.ts';
 import { Replica } from '../replica.ts';
 import type { HoldMessages, StepMode } from '../steps/step-mode.ts';
+import { armKill } from './arm-kill.ts';
 import { ClusterOrigin } from './cluster-origin.ts';
 import { claimFolder, clockNoteOf, firstVoters, membersStorageOf, outlastPromises } from './folder-owner.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
@@ -325,20 +325,18 @@ export class RunningNode {
 
   /** Arms a kill point, or disarms it with null. */
   armKill(trigger: KillTrigger | null): void {
-    this.#replica.inspectReadys(null);
-    const { killPoints } = this.#host;
-    if (trigger === null || killPoints === undefined) return;
-    const detector = new KillPointDetector(this.#raft, trigger, killPoints.tallyOf(trigger.tokenPath));
-    this.#replica.inspectReadys((ready) => {
-      const entry = detector.inspect(ready);
-      if (entry === null) return;
-      this.armKill(null);
-      const report = { ...entry, at: this.#platform.clock.wallTime() };
-      if (!killPoints.kill(trigger.tokenPath, report)) return;
-      // The ports stay open, so clients and peers see only the kill.
-      this.#replica.silence();
-      this.#platform.clock.soon(() => this.#host.onActive?.());
-    });
+    const { clock } = this.#platform;
+    const parts = {
+      raft: this.#raft,
+      clock,
+      keyspace: this.#keyspace,
+      replica: this.#replica,
+      interceptor: this.interceptor,
+      killPoints: this.#host.killPoints,
+      tokens: this.#host.triggerTokens,
+      onSilenced: () => clock.soon(() => this.#host.onActive?.()),
+    };
+    armKill(parts, trigger);
   }
 
   /** Called also when a fault ends by itself. */

@@ -10,7 +10,12 @@ import type {
 import type { OwedReplies } from '../requests/pending-replies.ts';
 import type { RequestInterceptor } from '../requests/request-interceptor.ts';
 import type { ConnectionReports } from '../requests/request-reporter.ts';
-import { KEYSPACE_FULL, type Requester, type RequestFailure } from '../requests/requester.ts';
+import {
+  KEYSPACE_FULL,
+  type Requester,
+  type RequestFailure,
+  type WriteProgress,
+} from '../requests/requester.ts';
 import type { WatchConnection } from './watches.ts';
 
 /** What the reply repeats of its request. */
@@ -21,6 +26,7 @@ export interface Identified {
 export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
   readonly reports?: ConnectionReports | null;
+  readonly progress?: WriteProgress | null;
   readonly interceptor?: RequestInterceptor | null;
   name?: string;
   markAsApp?(): void;
@@ -78,6 +84,10 @@ export class JsonSession implements Requester {
 
   get reports(): ConnectionReports | null | undefined {
     return this.#connection.reports;
+  }
+
+  get progress(): WriteProgress | null | undefined {
+    return this.#connection.progress;
   }
 
   hasRoomFor(slot: number): boolean {

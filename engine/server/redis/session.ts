@@ -18,7 +18,13 @@ import type { ClientConnection } from '../requests/client-connection.ts';
 import { OwedReplies } from '../requests/pending-replies.ts';
 import { replyBytesOf, valueBytesWritten } from '../requests/reply-size.ts';
 import type { ConnectionReports } from '../requests/request-reporter.ts';
-import type { ReadServe, Requester, RequestFailure, WriteReply } from '../requests/requester.ts';
+import type {
+  ReadServe,
+  Requester,
+  RequestFailure,
+  WriteProgress,
+  WriteReply,
+} from '../requests/requester.ts';
 import { amplifies, growthBytesOf } from './growth-gate.ts';
 import type { RespHandler } from './handler.ts';
 import type { RespNode } from './node.ts';
@@ -212,6 +218,10 @@ export class RespSession implements Requester {
 
   get reports(): ConnectionReports | null {
     return this.connection.reports;
+  }
+
+  get progress(): WriteProgress | null {
+    return this.connection.progress;
   }
 
   get inputEnded(): boolean {

@@ -16,6 +16,7 @@ import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
 import type { RequestInterceptor } from './request-interceptor.ts';
 import type { ConnectionReports } from './request-reporter.ts';
+import type { WriteProgress } from './requester.ts';
 
 /** Why this side closed a connection that the client had not ended. */
 export type CutReason = 'slowReader' | 'memory' | 'protocolError' | 'shutdown';
@@ -62,11 +63,17 @@ export class ClientConnection implements GatedConnection {
   reports: ConnectionReports | null = null;
   /** Null if the node has no faults of a client's link, or if the client is the app without a name. */
   interceptor: RequestInterceptor | null = null;
+  /** Set while a sweep follows the connection's write. */
+  progress: WriteProgress | null = null;
   #isFromApp = false;
   /** The slot of the first request of the latest read from the stream. */
   #firstSlotOfRead = 0;
   /** The replies from this slot on are discarded. */
   #withheldFrom: number | null = null;
+  /** The replies from this slot on, which are those to the latest read, wait until all of them are ready. */
+  #groupedFrom: number | null = null;
+  /** The next bytes are the rest of the latest read. */
+  #isReadUnfinished = false;
   #waiters: { slot: number; run(): void }[] = [];
   readonly #stream: ByteStream;
   readonly #inflow: Inflow;
@@ -242,7 +249,8 @@ export class ClientConnection implements GatedConnection {
   flush(): void {
     this.#flushAsked = false;
     if (this.#closed) return;
-    const chunks = this.#ring.take(this.#withheldFrom ?? this.#ring.end);
+    if (this.#groupedFrom !== null && this.#isGroupReady()) this.#groupFrom(null);
+    const chunks = this.#ring.take(this.#withheldFrom ?? this.#groupedFrom ?? this.#ring.end);
     if (chunks.length === 1) {
       this.#write(chunks[0] as Reply);
     } else if (chunks.length > 1) {
@@ -252,13 +260,27 @@ export class ClientConnection implements GatedConnection {
     }
     this.reports?.flushed();
     if (this.#withheldFrom !== null && this.#ring.next >= this.#withheldFrom) this.#ring.take();
-    this.#runWaiters(this.#ring.next - 1);
+    if (this.#waiters.length > 0) this.#runWaiters(this.#ring.firstMissing - 1);
     const hasRequests = this.#held && !this.#discarding;
     if (this.#inputEnded && this.#ring.outstanding === 0 && !hasRequests) this.#finish();
     this.#updateFlow();
   }
 
-  /** Calls `run` when the requests up to the slot have their results, and their replies are written or withheld. */
+  /** Large replies do not wait, because later requests wait for room. */
+  #isGroupReady(): boolean {
+    if (this.#ring.replyBytes > this.#host.limits.replyBytesPauseMax / 2) return true;
+    const hasRequests = (this.#held || this.#isReadUnfinished) && !this.#discarding;
+    return !hasRequests && this.#ring.firstMissing === this.#ring.end;
+  }
+
+  #groupFrom(slot: number | null): void {
+    if (slot === this.#groupedFrom || this.#withheldFrom !== null) return;
+    this.#groupedFrom = slot;
+    this.reports?.withhold(slot ?? Number.POSITIVE_INFINITY);
+    this.reports?.flush();
+  }
+
+  /** Calls `run` when the requests up to the slot have their results, and the replies that may leave are written. */
   whenAnswered(slot: number, run: () => void): void {
     this.#waiters.push({ slot, run });
     this.#askForFlush();
@@ -294,7 +316,7 @@ export class ClientConnection implements GatedConnection {
     this.#held = held;
     this.#updateFlow();
     // The client may have ended its side meanwhile: then the connection is closed after the last reply.
-    if (!held && this.#inputEnded) this.#askForFlush();
+    if (!held && (this.#inputEnded || this.#groupedFrom !== null)) this.#askForFlush();
   }
 
   /** Reads no further request, sends the replies to those before, then closes. */
@@ -314,6 +336,7 @@ export class ClientConnection implements GatedConnection {
 
   /** Sends the replies that are ready, then closes without waiting for the others. */
   close(): void {
+    this.#groupFrom(null);
     this.flush();
     this.#stream.destroySoon();
   }
@@ -328,7 +351,8 @@ export class ClientConnection implements GatedConnection {
     const whole = this.#handler === null ? this.#recognize(bytes) : bytes;
     if (whole === null) return;
     const { clock, readingTime } = this.#host;
-    this.#firstSlotOfRead = this.#ring.end;
+    if (!this.#isReadUnfinished) this.#beginRead();
+    this.#isReadUnfinished = false;
     for (let at = 0; at < whole.length && !this.#discarding && !this.#closed; at += PIECE_BYTES) {
       if (readingTime.isUp) {
         this.#putOff(whole.subarray(at), at > 0);
@@ -338,7 +362,14 @@ export class ClientConnection implements GatedConnection {
       this.#handler?.onBytes(whole.length <= PIECE_BYTES ? whole : whole.subarray(at, at + PIECE_BYTES));
       readingTime.spend(clock.now() - startedAt);
     }
+    if (this.#groupedFrom !== null) this.#askForFlush();
     this.#updateFlow();
+  }
+
+  #beginRead(): void {
+    this.#firstSlotOfRead = this.#ring.end;
+    if (this.#groupedFrom !== null) this.#askForFlush();
+    this.#groupFrom(this.interceptor?.isIsolating ? this.#firstSlotOfRead : null);
   }
 
   /** All bytes so far, once they tell a protocol that has a handler here; else null. */
@@ -356,6 +387,7 @@ export class ClientConnection implements GatedConnection {
 
   #putOff(bytes: Uint8Array, wasServed: boolean): void {
     this.#isPutOff = true;
+    this.#isReadUnfinished = true;
     this.#inflow.putBack(bytes);
     this.#host.readingTime.wait(() => {
       this.#isPutOff = false;

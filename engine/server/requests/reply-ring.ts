@@ -29,6 +29,13 @@ export class ReplyRing {
     return this.#tail;
   }
 
+  /** The oldest slot that has no reply, or `end`. */
+  get firstMissing(): number {
+    let slot = this.#head;
+    while (slot < this.#tail && typeof this.#slots[slot & (this.#slots.length - 1)] !== 'number') slot++;
+    return slot;
+  }
+
   /** Reserved and not yet taken. */
   get outstanding(): number {
     return this.#tail - this.#head;

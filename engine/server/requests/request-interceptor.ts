@@ -3,6 +3,7 @@
 
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import type { ClientFaultTrigger, Strike, TriggerTokens } from '../../protocol/control/client-fault.ts';
+import type { KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { ClientConnection } from './client-connection.ts';
 import type { DescribedRequest } from './request-reporter.ts';
 
@@ -21,10 +22,38 @@ export interface ArrivedRequest {
   resume(): void;
 }
 
+/**
+ * The writes that are executed alone: after the earlier requests of their connection have their results, and before the
+ * later ones start. A kill at such a write therefore splits a pipeline exactly there.
+ */
+export interface IsolatedWrites {
+  includes(request: ArrivedRequest): boolean;
+  /** Executes the write, whose connection is suspended, and resumes the connection after the result. */
+  execute(request: ArrivedRequest): void;
+  stop?(): void;
+}
+
+/** Isolates the writes at which a kill can be due. */
+export function writesOf(keys: KillTrigger['keys']): IsolatedWrites {
+  return {
+    includes: (request) => mayChange(request, keys),
+    execute(request) {
+      request.connection.whenAnswered(request.slot, request.resume);
+      request.execute();
+    },
+  };
+}
+
+/** Returns whether a write can change a selected key. One that names no key, such as FLUSHALL, can change any. */
+export function mayChange(request: ArrivedRequest, keys: KillTrigger['keys']): boolean {
+  return request.keys.length === 0 || namesKey(request, keys);
+}
+
 export class RequestInterceptor {
   readonly #tokens: TriggerTokens;
   readonly #onStrike: (strike: Strike) => void;
   #triggers: readonly ClientFaultTrigger[] = [];
+  #isolated: IsolatedWrites | null = null;
   /** By trigger ID. */
   readonly #held = new Map<number, ArrivedRequest>();
 
@@ -35,7 +64,18 @@ export class RequestInterceptor {
 
   /** While this is false, the protocols need not call `intercept`. */
   get isArmed(): boolean {
-    return this.#triggers.length > 0;
+    return this.#triggers.length > 0 || this.isIsolating;
+  }
+
+  /** While this is true, the replies to the requests of one read leave together, as those of Redis do. */
+  get isIsolating(): boolean {
+    return this.#isolated !== null;
+  }
+
+  /** Replaces the isolated writes. */
+  isolate(writes: IsolatedWrites | null): void {
+    this.#isolated?.stop?.();
+    this.#isolated = writes;
   }
 
   /** Replaces the triggers. Held requests stay held. */
@@ -43,10 +83,10 @@ export class RequestInterceptor {
     this.#triggers = triggers;
   }
 
-  /** Returns true if a fault has struck the request. The caller must then not execute it. */
+  /** Returns true if a fault has struck the request, or if it is isolated. The caller must then not execute it. */
   intercept(request: ArrivedRequest): boolean {
     const trigger = this.#claimTrigger(request);
-    if (trigger === undefined) return false;
+    if (trigger === undefined) return this.#executeAlone(request);
     const { connection, slot, description } = request;
     this.#onStrike({ triggerId: trigger.id, client: description.clientName, text: description.text });
     connection.reports?.struck(slot, trigger.fault);
@@ -86,6 +126,14 @@ export class RequestInterceptor {
     });
   }
 
+  #executeAlone(request: ArrivedRequest): boolean {
+    const writes = this.#isolated;
+    if (!request.description.isWrite || !writes?.includes(request)) return false;
+    request.suspend();
+    request.connection.whenAnswered(request.slot - 1, () => writes.execute(request));
+    return true;
+  }
+
   /** Every trigger counts the request. If several are due, the oldest strikes and the others remain due. */
   #claimTrigger(request: ArrivedRequest): ClientFaultTrigger | undefined {
     const due = this.#triggers.filter(
@@ -99,6 +147,9 @@ export class RequestInterceptor {
 
 function isSelected(request: ArrivedRequest, { client, keys }: ClientFaultTrigger): boolean {
   if (client !== null && client !== request.description.clientName) return false;
-  if (keys === null) return true;
+  return keys === null || namesKey(request, keys);
+}
+
+function namesKey(request: ArrivedRequest, keys: KillTrigger['keys']): boolean {
   return request.keys.some((key) => ('only' in keys ? key === keys.only : key.startsWith(keys.prefix)));
 }

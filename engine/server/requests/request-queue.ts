@@ -130,7 +130,7 @@ export class RequestQueue {
     if (bytes > batch.entryBytesMax) batch.entryBytesMax = bytes;
     batch.isStamped &&= this.#options.raft.role === 'leader';
     batch.isBehindReads ||= client.readsWaiting > 0;
-    if (traceId !== undefined || client.reports) {
+    if (traceId !== undefined || client.reports || client.progress) {
       batch.traced ??= [];
       batch.traced.push({ traceId, offset: batch.entries.length });
     }
@@ -225,7 +225,7 @@ export class RequestQueue {
       if (raft.hasLeader && !raft.isTermDurable) return false;
       batch.term = raft.currentTerm;
       batch.passedOnAt = this.#options.now();
-      if (raft.passOn(entries)) this.#passedOn = batch;
+      if (raft.passOn(entries)) this.#forwarded(batch);
       else this.#failWrites(batch, 'notLeader');
     } else {
       const isClogged = this.#stallDetector.isStuck && raft.uncommittedBytes >= BATCH_BYTES_WANTED;
@@ -244,6 +244,11 @@ export class RequestQueue {
     return true;
   }
 
+  #forwarded(batch: WriteBatch): void {
+    this.#passedOn = batch;
+    for (const { offset } of batch.traced ?? []) batch.clients[offset]?.progress?.forwarded(offset);
+  }
+
   /** The entries of the batch are in the log, from `firstIndex` on. */
   #place(batch: WriteBatch, at: { firstIndex: number; term: number }): void {
     this.#options.counters.proposalsTotal += batch.entries.length;
@@ -257,6 +262,7 @@ export class RequestQueue {
       const index = at.firstIndex + offset;
       const entry = { index, term: at.term };
       batch.clients[offset]?.reports?.update(batch.slots[offset] as number, { entry });
+      batch.clients[offset]?.progress?.appended(index);
       if (traceId !== undefined)
         onTraced({ type: 'writeAccepted', traceId, ...entry, leaderId: raft.leaderId, voters });
     }
@@ -363,6 +369,7 @@ export class RequestQueue {
     client.reports?.update(batch.slots[offset] as number, {
       applied: { resultIndex: result.index, isUnchanged: this.#options.keyspace.revision < index },
     });
+    client.progress?.applied(index);
     this.#acknowledge(batch, offset, client, result);
     if (batch.reads !== null) this.#serveBehind(batch.reads, offset);
     if (offset === batch.entries.length - 1) this.#writes.shift();

@@ -132,7 +132,7 @@ export class ConnectionReports {
       this.#reporter.update(request.report, { fault: { kind: 'hold-request', releasedAt } });
   }
 
-  /** Notes that no reply from this slot on will leave, including those that are ready. */
+  /** Notes that no reply from this slot on leaves for now, including those that are ready. Replaces the earlier slot. */
   withhold(fromSlot: number): void {
     this.#withheldFrom = fromSlot;
     for (const [slot, request] of this.#unsent) {
@@ -141,6 +141,7 @@ export class ConnectionReports {
       this.#open.set(slot, request);
       this.#reporter.update(request.report, {});
     }
+    if (!this.#connection.closed) this.#reportReplies();
   }
 
   /** Notes that the connection has written its replies. */
@@ -164,6 +165,11 @@ export class ConnectionReports {
     const { fault } = request.report;
     if (fault?.kind === 'lose-reply')
       this.#reporter.update(request.report, { fault: { ...fault, lostReply: request.heldReply } });
+    this.#reportReplies();
+  }
+
+  /** Reports the replies that wait for no earlier one, and are not withheld. */
+  #reportReplies(): void {
     const sent = {
       at: this.#reporter.clock.wallTime(),
       ...(this.#connection.inputEnded && { isAfterClose: true as const }),

@@ -17,11 +17,21 @@ export type RequestFailure =
   | 'readLost'
   | 'readLate';
 
+/** Follows the only write that a connection has in flight. */
+export interface WriteProgress {
+  /** This follower sends the write to the leader, at this offset in its message. */
+  forwarded(offset: number): void;
+  appended(index: number): void;
+  /** Called before the reply is made. */
+  applied(index: number): void;
+}
+
 /** One connection. The `context` of a request is what its reply needs to know about it. */
 export interface Requester {
   readonly closed: boolean;
   /** Receives the log position and the result of each write, if the connection's requests are reported. */
   readonly reports?: ConnectionReports | null | undefined;
+  readonly progress?: WriteProgress | null | undefined;
   /** False: the client reads its replies too slowly, or many wait for an earlier one. The read is postponed then. */
   hasRoomFor(slot: number): boolean;
   /** Unanswered writes. This and the next two are counted by the queue. */
