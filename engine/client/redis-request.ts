@@ -5,16 +5,22 @@ import { readByteString } from '../protocol/bytes/byte-string.ts';
 import { type Dial, dialRouted } from './dial.ts';
 import type { Route } from './route.ts';
 
-/** Resolves to the RESP2 reply without its final line break. For `traceId`, see `WriteTrace.id`. */
-export type SendRedis = (address: string, argv: readonly string[], traceId?: number) => Promise<ByteString>;
+/** Resolves to the RESP2 reply without its final line break. */
+export type SendRedis = (address: string, argv: readonly string[], call: RedisCall) => Promise<ByteString>;
 
-interface RedisOptions {
+interface RedisCall {
+  name?: string | undefined;
+  /** See `WriteTrace.id`. */
+  traceId?: number | undefined;
+  /** Replaces the deadline: the command waits until the signal aborts. */
+  until?: AbortSignal | undefined;
+}
+
+interface RedisOptions extends RedisCall {
   dial: Dial;
   deadlineMs: number;
   route?: Route;
   password?: string | undefined;
-  name?: string | undefined;
-  traceId?: number | undefined;
 }
 
 /** No write has this ID. The app sends it with other commands, so that a node does not report them as a program's. */
@@ -31,6 +37,7 @@ export function sendRedis(
     route = (same) => same,
     password = dial.password,
     name,
+    until,
     traceId = dial.isFromApp ? APP_TRACE_ID : undefined,
   }: RedisOptions,
 ): Promise<ByteString> {
@@ -50,6 +57,7 @@ export function sendRedis(
     };
     const closed = (reason: string): void => {
       clearTimeout(timer);
+      until?.removeEventListener('abort', cancel);
       const outcome = isSent
         ? 'The outcome is unknown; check it before you retry'
         : 'The command was not sent';
@@ -71,7 +79,11 @@ export function sendRedis(
         closed: (reason) => closed(isSent ? 'the connection closed before the reply' : reason),
       },
     );
-    const timer = setTimeout(() => closed(`no reply within ${deadlineMs} ms`), deadlineMs);
+    const cancel = (): void => closed('the command was canceled');
+    until?.addEventListener('abort', cancel);
+    const timer = until
+      ? undefined
+      : setTimeout(() => closed(`no reply within ${deadlineMs} ms`), deadlineMs);
   });
 }
 

@@ -31,6 +31,7 @@ import { KeyTransfers } from './clients/key-transfers.ts';
 import { attachTo } from './cluster/attach-to.ts';
 import { PanelConsole } from './console/console.ts';
 import { ConsoleWatches } from './console/console-watches.ts';
+import { NamedClients } from './console/named-clients.ts';
 import { commandHandlers } from './console/replies.ts';
 import { WriteTracker } from './console/write-tracker.ts';
 import { observedClient } from './recorder/observed-client.ts';
@@ -68,6 +69,7 @@ export async function createAttachedHost({
   recorder.subscribe((batch) => tape.record(batch, recorder.view()));
   const faults = startFaultTracker(recorder);
   const client = attached.connect();
+  const named = new NamedClients((name) => attached.connect({ name }));
   const info: AppInfo = {
     name: 'Quorumlab',
     ...program,
@@ -84,10 +86,11 @@ export async function createAttachedHost({
   };
   const clientAt = (nodeId: NodeId): Client => connectTo(attached, nodeId);
   const browser = new KeyBrowser({ client: () => client, clientAt, recorder });
-  const handlers = createHandlers({ attached, recorder, faults, tape, client, browser, info });
+  const handlers = createHandlers({ attached, recorder, faults, tape, client, named, browser, info });
   let closing: Promise<void> | null = null;
   const close = async () => {
     client.close();
+    named.close();
     browser.reset();
     attached.close();
     faults.close();
@@ -167,18 +170,19 @@ interface Parts {
   faults: FaultTracker;
   tape: TapeRing;
   client: Client;
+  named: NamedClients;
   browser: KeyBrowser;
   info: AppInfo;
 }
 
-function connectTo(attached: Attached, nodeId: NodeId): Client {
+function connectTo(attached: Attached, nodeId: NodeId, name?: string): Client {
   const member = attached.cluster.members.find(({ process }) => process.nodeId === nodeId);
   if (member === undefined) throw new Error('There is no such member.');
-  return attached.connect({ at: member.address });
+  return attached.connect({ at: member.address, name });
 }
 
 function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
-  const { attached, recorder, tape, client, browser, info } = parts;
+  const { attached, recorder, tape, client, named, browser, info } = parts;
   const mustBePermitted = <Asked extends Permitted>(asked: Asked): Asked => {
     if (asked.permitted === undefined) throw new Error(NOT_PERMITTED);
     if (asked.permitted !== info.attached?.id) throw new Error(MEANT_FOR_ANOTHER);
@@ -190,7 +194,8 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   });
   const panelConsole = new PanelConsole({
     ...{ client: () => client, watches, view: () => recorder.view() },
-    clientAt: (nodeId) => connectTo(attached, nodeId),
+    named,
+    clientAt: (nodeId, name) => connectTo(attached, nodeId, name),
     sendRedis: attached.sendRedis,
     writes: new WriteTracker(recorder, null),
     mode: () => modeOf(info, null),

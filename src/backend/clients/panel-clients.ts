@@ -6,6 +6,7 @@ import type { Dial } from '../../../engine/client/dial.ts';
 import type { ClientOptions } from '../../../engine/client/options.ts';
 import { type SendRedis, sendRedis } from '../../../engine/client/redis-request.ts';
 import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
+import { NamedClients } from '../console/named-clients.ts';
 
 const CONSOLE_DEADLINE_MS = 10_000;
 /** Shorter, because only one node is asked. */
@@ -35,11 +36,12 @@ export class PanelClients {
 
   readonly client = (): Client => this.#client;
   readonly probe = (): Client => this.#probe;
-  readonly sendRedis: SendRedis = (address, argv, traceId) =>
+  readonly named = new NamedClients((name) => this.#createForConsole(name));
+  readonly sendRedis: SendRedis = (address, argv, call) =>
     sendRedis(address, argv, {
+      ...call,
       dial: this.#dial,
       deadlineMs: pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing()),
-      traceId,
     });
 
   /** Creates a client that the caller must close. */
@@ -48,14 +50,22 @@ export class PanelClients {
   }
 
   /** Creates a client that uses only one node. The caller must close it. */
-  at(address: string): Client {
+  at(address: string, name?: string): Client {
     const deadlineMs = pacedDeadlineMs(ONE_NODE_DEADLINE_MS, this.#timing());
-    return this.connect({ ...this.#cluster(), addresses: [address], stay: true, deadlineMs, json: 'text' });
+    return this.connect({
+      ...this.#cluster(),
+      addresses: [address],
+      name,
+      stay: true,
+      deadlineMs,
+      json: 'text',
+    });
   }
 
   /** Tells the clients about a node, because the ones that they know may be removed in time. */
   meet(address: string): void {
-    for (const client of [this.#client, this.#probe]) client.ping({ address }).catch(() => undefined);
+    for (const client of [this.#client, this.#probe, ...this.named.clients])
+      client.ping({ address }).catch(() => undefined);
   }
 
   renew(): void {
@@ -65,14 +75,17 @@ export class PanelClients {
 
   close(): void {
     for (const client of [this.#client, this.#probe]) client.close();
+    this.named.close();
   }
 
   #create(): [Client, Client] {
-    const cluster = this.#cluster();
+    return [this.#createForConsole(), this.connect(this.#cluster())];
+  }
+
+  #createForConsole(name?: string): Client {
     // The pace may change between two calls.
     const deadlineMs = () => pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing());
     // Values are shown as they are stored, with all their digits.
-    const client = this.connect({ ...cluster, deadlineMs, json: 'text' });
-    return [this.#observe(client), this.connect(cluster)];
+    return this.#observe(this.connect({ ...this.#cluster(), name, deadlineMs, json: 'text' }));
   }
 }

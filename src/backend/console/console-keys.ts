@@ -52,6 +52,16 @@ export interface Answer {
 /** The methods that key commands use. */
 export type KeyClient = Pick<Client, 'run' | 'txn' | 'scanPage' | 'ping'>;
 
+/** Returns a client whose calls have this deadline. */
+export function withDeadline(client: KeyClient, deadlineMs: number): KeyClient {
+  return {
+    run: (operation, options) => client.run(operation, { ...options, deadlineMs }),
+    txn: (request, options) => client.txn(request, { ...options, deadlineMs }),
+    scanPage: (options) => client.scanPage({ ...options, deadlineMs }),
+    ping: (options) => client.ping({ ...options, deadlineMs }),
+  };
+}
+
 export function isKeyCommand(command: ConsoleCommand): command is KeyCommand {
   return KEY_TYPES.some((type) => type === command.type);
 }
@@ -216,7 +226,12 @@ function prefixHint(prefix: string, found: number): string {
 
 async function scanKeys(
   client: KeyClient,
-  { type: _type, format, ...range }: Formatted<Extract<KeyCommand, { type: 'scan' }>>,
+  {
+    type: _type,
+    clientName: _clientName,
+    format,
+    ...range
+  }: Formatted<Extract<KeyCommand, { type: 'scan' }>>,
 ): Promise<Answer> {
   const { prefix, limit } = range;
   const lines: ConsoleLine[] = [];

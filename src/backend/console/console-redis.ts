@@ -1,7 +1,6 @@
 // Runs the Redis commands that have no counterpart in the JSON protocol, and formats the node's reply.
 
 import type { Client } from '../../../engine/client/client-api.ts';
-import type { SendRedis } from '../../../engine/client/redis-request.ts';
 import {
   type ByteString,
   bytesFromByteString,
@@ -21,13 +20,12 @@ const INCREMENTS = ['incr', 'incrby', 'incrbyfloat', 'decr', 'decrby'];
 export async function answerRedisCommand(
   client: Client,
   argv: readonly string[],
-  send: SendRedis,
-  traceId?: number,
+  send: (address: string) => Promise<ByteString>,
 ): Promise<Answer> {
   const startedAt = performance.now();
   // A read of any key waits for an election and finds a node of this cluster that can reach a majority.
   const { receipt } = await client.ttl('quorumlab');
-  const reply = await send(receipt.node, argv, traceId);
+  const reply = await send(receipt.node);
   return {
     ok: !reply.startsWith('-'),
     ...formatReply(argv, reply),

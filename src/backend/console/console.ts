@@ -9,6 +9,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { clientOf } from '../../shared/console/client-name.ts';
 import type { ConsoleCommand, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
@@ -19,27 +20,32 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Answer } from './console-keys.ts';
-import { isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
+import { isKeyCommand, type KeyClient, type KeyCommand, withDeadline } from './console-keys.ts';
 import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import { type ConsoleWatches, subjectOf } from './console-watches.ts';
+import type { NamedClients } from './named-clients.ts';
 import { needlessStart, performLine, replyTo, succeeded } from './replies.ts';
 import { boundedShownKeys } from './shown-keys.ts';
+import { answerStaleGet, type StaleGetOptions } from './stale-get.ts';
 import { trackKeyCommand, trackRedisCommand } from './tracked-commands.ts';
 import type { WriteTracker } from './write-tracker.ts';
 
-export interface ConsoleOptions {
+/** The deadline of a command that waits until a signal aborts. Timers do not accept an infinite delay. */
+const ONE_DAY_MS = 86_400_000;
+
+export interface ConsoleOptions extends StaleGetOptions {
   mode: () => Mode;
   /** Executes the commands of step mode, and every command while it is on. Absent on an attached cluster. */
   runStepping?: (command: ConsoleCommand, line: string) => Promise<ConsoleReply>;
   /** Returns the client of the present cluster. After a reset there is a new one. */
   client: () => Client;
+  named: NamedClients;
   /** Creates a client that uses only this node. The caller must close it. */
-  clientAt: (nodeId: NodeId) => Client;
+  clientAt: (nodeId: NodeId, name?: string) => Client;
   sendRedis: SendRedis;
   watches: ConsoleWatches;
   writes: WriteTracker | undefined;
-  view: () => ClusterView;
   /** Carries out what changes the cluster itself. Absent on an attached cluster. */
   perform?: (command: ClusterCommand) => Promise<ConsoleLine[]>;
 }
@@ -52,6 +58,14 @@ export type ClusterCommand = Exclude<
   | { type: 'watch' | 'unwatch' | 'redis' | 'at' | 'help' | 'status' | 'memberList' }
 >;
 
+/** The client that sends a command. */
+interface Sender {
+  client: Client;
+  name?: string;
+  /** Replaces the deadline: the command waits until the signal aborts. */
+  until?: AbortSignal | undefined;
+}
+
 export class PanelConsole {
   readonly #options: ConsoleOptions;
 
@@ -59,36 +73,42 @@ export class PanelConsole {
     this.#options = options;
   }
 
-  /** Parses and performs a line of a lesson. */
-  execute(line: string): Promise<ConsoleReply> {
+  /** Parses and performs a line of a lesson. With `until`, a named client waits for its reply until the signal aborts. */
+  execute(line: string, until?: AbortSignal): Promise<ConsoleReply> {
     return performLine(parseConsoleLine(line), async (command) => {
       const needless = needlessStart(command, this.#options.view());
       if (needless !== null) return needless;
       const isLinkFault = command.type === 'partition' || command.type === 'link';
       const stored = isLinkFault ? { ...command, isStored: true as const } : command;
       // Only drafts read `shownKeys`, and "quorumlab lesson --json" prints the whole reply.
-      const { shownKeys: _shownKeys, ...reply } = await this.perform(stored, line);
+      const { shownKeys: _shownKeys, ...reply } = await this.perform(stored, line, until);
       return reply;
     });
   }
 
   /** Never rejects: an error is a reply. A key command needs its `line`, which step mode shows and records. */
-  perform(command: ConsoleCommand, line = ''): Promise<ConsoleReply> {
+  perform(command: ConsoleCommand, line = '', until?: AbortSignal): Promise<ConsoleReply> {
     const { runStepping } = this.#options;
     const mode = this.#options.mode();
     const isStep = mode.time === 'stepping' || isSteppingCommand(command);
     return replyTo(command, mode, () =>
-      isStep && runStepping ? runStepping(command, line) : this.run(command),
+      isStep && runStepping ? runStepping(command, line) : this.run(command, until),
     );
   }
 
   /** Executes a command without regard to step mode. */
-  async run(command: ConsoleCommand): Promise<ConsoleReply> {
+  async run(command: ConsoleCommand, until?: AbortSignal): Promise<ConsoleReply> {
+    const name = clientOf(command);
+    if (name === undefined) return this.#runAs({ client: this.#options.client() }, command);
+    return this.#options.named.run(name, (client) => this.#runAs({ client, name, until }, command), until);
+  }
+
+  async #runAs(sender: Sender, command: ConsoleCommand): Promise<ConsoleReply> {
     if (isSteppingCommand(command)) throw new Error(NOT_WHEN_ATTACHED);
     if (command.type === 'watch') return this.#watch(command);
-    if (isKeyCommand(command)) return keyReply(this.#options.client(), command, this.#options);
-    if (command.type === 'redis') return this.#redis(command);
-    if (command.type === 'at') return this.#at(command);
+    if (isKeyCommand(command)) return this.#keys(sender, command);
+    if (command.type === 'redis') return this.#redis(sender, command);
+    if (command.type === 'at') return this.#at(sender, command);
     return succeeded(await this.#other(command));
   }
 
@@ -103,20 +123,37 @@ export class PanelConsole {
     return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId };
   }
 
-  async #at({ target, command }: Extract<ConsoleCommand, { type: 'at' }>): Promise<ConsoleReply> {
+  #keys({ client, until }: Sender, command: KeyCommand): Promise<ConsoleReply> {
+    return keyReply(until ? withDeadline(client, ONE_DAY_MS) : client, command, this.#options);
+  }
+
+  async #at(
+    { name, until }: Sender,
+    { target, command }: Extract<ConsoleCommand, { type: 'at' }>,
+  ): Promise<ConsoleReply> {
     if (!isKeyCommand(command)) throw new Error('Only key commands can be sent to one node.');
-    const client = this.#options.clientAt(nodeOf(this.#options.view(), target));
+    const client = this.#options.clientAt(nodeOf(this.#options.view(), target), name);
+    const close = (): void => client.close();
+    until?.addEventListener('abort', close);
     try {
-      return await keyReply(client, command, this.#options);
+      return await this.#keys({ client, until }, command);
     } finally {
-      client.close();
+      until?.removeEventListener('abort', close);
+      close();
     }
   }
 
-  async #redis({ argv, target }: Extract<ConsoleCommand, { type: 'redis' }>): Promise<ConsoleReply> {
+  async #redis(
+    { name, until }: Sender,
+    { argv, target }: Extract<ConsoleCommand, { type: 'redis' }>,
+  ): Promise<ConsoleReply> {
     const { client, clientAt, view, sendRedis, writes } = this.#options;
+    // The read that finds a node is not a request of the named client.
     const pinned = target && clientAt(nodeOf(view(), target));
-    const answer = (traceId?: number) => answerRedisCommand(pinned ?? client(), argv, sendRedis, traceId);
+    const answer = (traceId?: number) =>
+      answerRedisCommand(pinned ?? client(), argv, (address) =>
+        sendRedis(address, argv, { name, traceId, until }),
+      );
     return replyOf(() => trackRedisCommand(writes, argv, answer), this.#options).finally(() =>
       pinned?.close(),
     );
@@ -145,7 +182,7 @@ export class PanelConsole {
   }
 }
 
-type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes'> & { isStepping?: true };
+type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes' | 'acknowledged'> & { isStepping?: true };
 
 /** Executes a key command. An error of the cluster becomes a reply. */
 export function keyReply(
@@ -153,6 +190,8 @@ export function keyReply(
   command: KeyCommand,
   options: ReplyOptions,
 ): Promise<ConsoleReply> {
+  const [staleGet] = command.type === 'operations' && command.isStale ? command.operations : [];
+  if (staleGet !== undefined) return replyOf(() => answerStaleGet(client, staleGet, options), options);
   return replyOf(() => trackKeyCommand(options.writes, client, command), options);
 }
 

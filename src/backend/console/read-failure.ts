@@ -2,12 +2,13 @@
 
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { readsOnly } from '../../shared/console/command-table.ts';
+import { isStaleRead, readsOnly } from '../../shared/console/command-table.ts';
 import { findTarget } from '../../shared/console/node-target.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 
 const UNSERVED_CODES: readonly (string | undefined)[] = ['UNAVAILABLE', 'TIMEOUT', 'NOT_LEADER'];
-const STALE_READ = 'The Keys tab shows each node’s copy with a stale read, which needs no majority.';
+const STALE_READ =
+  'A stale read needs no majority. Use "get <key> --stale", or see each node’s copy in the Keys tab.';
 
 /** Returns any other reply unchanged. */
 export function explainFailedRead(
@@ -16,7 +17,8 @@ export function explainFailedRead(
   view: ClusterView,
 ): ConsoleReply {
   const read = command.type === 'at' ? command.command : command;
-  const isRead = (read.type === 'operations' || read.type === 'scan') && readsOnly(read);
+  const isRead =
+    (read.type === 'operations' || read.type === 'scan') && readsOnly(read) && !isStaleRead(read);
   if (!isRead || !UNSERVED_CODES.includes(reply.code) || view.step !== undefined) return reply;
   const nodes = command.type === 'at' ? [findTarget(view, command.target)] : view.nodes;
   const running = nodes.flatMap((node) => (node?.process.state === 'running' ? (node.status ?? []) : []));

@@ -91,7 +91,9 @@ export function createActionParts(context: Context): ActionParts {
     watches,
     view: () => recorder.view(),
     mode: () => ({ ...modeOf(context.info, null), time: steps.isOn ? 'stepping' : 'running' }),
-    clientAt: (nodeId) => context.judge.observeOneNode(clientAt(context, nodeId)),
+    named: clients.named,
+    acknowledged: context.judge.acknowledged,
+    clientAt: (nodeId, name) => context.judge.observeOneNode(clientAt(context, nodeId, name)),
     perform: (command) => demoLoad.withEvenWrites(() => commands.perform(command)),
     runStepping: (command, line) => stepConsole.perform(command, line),
   });
@@ -251,8 +253,8 @@ async function setTiming({ supervisor, faults }: Context, timing: Timing): Promi
 }
 
 /** Creates a client of one node. The caller must close it. */
-function clientAt({ recorder, clients }: Context, nodeId: NodeId): Client {
+function clientAt({ recorder, clients }: Context, nodeId: NodeId, name?: string): Client {
   const process = recorder.view().nodes.find((node) => node.process.nodeId === nodeId)?.process;
   if (process === undefined) throw new Error(`There is no n${nodeId}.`);
-  return clients.at(process.clientAddress);
+  return clients.at(process.clientAddress, name);
 }

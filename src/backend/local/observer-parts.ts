@@ -102,6 +102,7 @@ export function createObserverParts(
   recorder.reviewer = faults;
   const hasEntries = profile.unsupported.entries === undefined;
   const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
+  events.on('events', (reported) => judge.acknowledged.takeEvents(reported));
   events.on('events', (reported) => writes?.takeEvents(reported));
   events.on('status', (status) => writes?.takeStatus(status));
   events.on('process', ({ state, exit }) => {

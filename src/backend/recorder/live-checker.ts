@@ -11,6 +11,7 @@ import { NodeJudges } from '../../checkers/recording/node-judges.ts';
 import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { KeyClient } from '../console/console-keys.ts';
+import { AcknowledgedWrites } from './acknowledged-writes.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';
 import { type Observer, observedClient, oneNodeObserver } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
@@ -22,6 +23,7 @@ const FINDINGS_MAX = 50;
 type WriteListener = Pick<FaultTracker, 'step'>;
 
 export class LiveJudge {
+  readonly acknowledged = new AcknowledgedWrites();
   readonly #tell: (item: ClusterItem) => void;
   readonly #answersNameEntries: boolean;
   readonly #writes: WriteListener | undefined;
@@ -51,6 +53,7 @@ export class LiveJudge {
   readonly #observer: Observer = {
     attempted: (attempt) => this.#writes?.step({ type: 'attempt', ...attempt }),
     answered: (operation, receipt, keys) => this.#answered(operation, receipt, keys),
+    changed: (command, keys, index) => this.acknowledged.add(command, keys, index),
     ended: (operation) => {
       this.#operations.add(operation);
       this.#tellSoon();
@@ -96,6 +99,7 @@ export class LiveJudge {
     if (this.#broken === null) return;
     this.#broken = { ...this.#broken, isDismissed: true };
     this.#clients.forget();
+    this.acknowledged.forget();
     this.#tellSoon();
     this.flush();
   }
@@ -103,6 +107,7 @@ export class LiveJudge {
   /** To be called when a new cluster begins. */
   forget(): void {
     this.#clients.forget();
+    this.acknowledged.forget();
     this.#clients.operations = 0;
     this.#operations.take();
     this.#nodes = new NodeJudges();

@@ -3,7 +3,12 @@
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
-import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import { readByteString, textFromByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import type {
+  TransactionOperation,
+  TransactionRequest,
+} from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import { isRead, KEY_OPERATION_NAMES } from '../../../engine/protocol/operations/command.ts';
 import type { WriteAttempt } from '../../analysis/incident/reports.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
@@ -29,6 +34,9 @@ interface Answer {
   /** False: the key stays as it was. */
   written?: boolean;
   success?: boolean | null;
+  swapped?: boolean;
+  existed?: boolean;
+  results?: readonly TransactionResult[];
   /** The branch that a transaction took. */
   succeeded?: boolean;
   /** The number of items that were written. */
@@ -43,6 +51,8 @@ export interface Observer {
   attempted?: (attempt: WriteAttempt) => void;
   /** `keys` are the text keys that the operation wrote. */
   answered: (operation: AnsweredOperation, receipt: Receipt, keys: readonly string[]) => void;
+  /** Called for each acknowledged operation that has changed keys, also inside a transaction. */
+  changed?: (command: string, keys: readonly string[], index: number) => void;
   ended: (operation: EndedOperation) => void;
 }
 
@@ -80,7 +90,11 @@ export function observedClient<Observed extends Partial<Client>>(
   });
 }
 
-function observedMethod(method: Method, name: string, { attempted, answered, ended }: Observer): Method {
+function observedMethod(
+  method: Method,
+  name: string,
+  { attempted, answered, changed, ended }: Observer,
+): Method {
   if (name !== 'run' && IS_WRITE[name] === undefined) return method;
   return async (...parameters) => {
     const startedAt = wallClockMs();
@@ -107,16 +121,47 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
     const latencyMs = wallClockMs() - startedAt;
     report?.(receipt.term === null ? { stage: 'dropped' } : { stage: 'acknowledged', latencyMs, receipt });
     const { index } = receipt;
-    if (index !== null) {
+    // A stale read need not be linearizable.
+    if (index !== null && (report || !parameters.some(isStaleOptions))) {
       const { key, ...of } = name === 'run' ? given(parameters[0], answer) : called(name, parameters[0]);
+      const keys = report ? (name === 'bulkLoad' ? loadedKeys : writtenKeys)(parameters[0], answer) : [];
       answered(
         { ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) },
         receipt,
-        report ? (name === 'bulkLoad' ? loadedKeys : writtenKeys)(parameters[0], answer) : [],
+        keys,
       );
+      if (name === 'txn')
+        for (const each of appliedOperations(parameters[0], answer))
+          changed?.(each.command, changedKeys(each), index);
+      else if (report && isApplied(answer)) changed?.(of.what, keys, index);
     }
     return answer;
   };
+}
+
+function isStaleOptions(parameter: unknown): boolean {
+  return (parameter as { consistency?: unknown } | undefined)?.consistency === 'stale';
+}
+
+function isApplied({ written, success, swapped, existed }: Answer): boolean {
+  return written !== false && success !== false && swapped !== false && existed !== false;
+}
+
+/** Returns the operations of the branch that ran, without those that failed. */
+function appliedOperations(request: unknown, { succeeded, results = [] }: Answer): TransactionOperation[] {
+  const { success = [], failure = [] } = request as TransactionRequest;
+  return (succeeded ? success : failure).filter(
+    (_, at) => results[at]?.success !== false && !results[at]?.error,
+  );
+}
+
+/** The Keys tab sends every key as bytes. */
+function changedKeys(operation: TransactionOperation): string[] {
+  if (isRead(operation.command)) return [];
+  const keys = 'items' in operation ? operation.items.map(({ key }) => key) : [operation.key];
+  return keys.flatMap((key) =>
+    typeof key === 'string' ? key : (textFromByteString(readByteString(key)) ?? []),
+  );
 }
 
 /** Every transaction counts as an attempt to write. */

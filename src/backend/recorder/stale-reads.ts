@@ -49,13 +49,15 @@ export class StaleReads {
         const write = this.#begin({ key: null, value: null });
         return client.txn(request).catch((error: unknown) => this.#fail([write], error));
       },
-      run: (operation) =>
-        this.#record(
+      run: (operation, options) => {
+        if (options?.consistency === 'stale') return client.run(operation, options);
+        return this.#record(
           [operation],
           isRetry,
           () => client.run(operation),
           (result) => [result],
-        ),
+        );
+      },
     };
   }
 

@@ -11,6 +11,7 @@ import type {
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
+import { prefixesOf } from '../../shared/console/line.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { errorReply } from '../console/replies.ts';
 import { StepConnection } from './step-connection.ts';
@@ -41,6 +42,11 @@ export interface PendingRequestsOptions {
 interface Request {
   readonly text: string;
   readonly connection: StepConnection;
+  readonly clientName: string | undefined;
+  /** The earlier request of the same named client, until its reply has arrived. */
+  predecessor: Request | undefined;
+  /** Resolves when `reply` is set. */
+  ended?: Promise<void>;
   /** Set once the request has been reported as pending. */
   id: number | null;
   reply: ConsoleReply | null;
@@ -84,7 +90,8 @@ export class PendingRequests {
   }
 
   /**
-   * Sends a request on a connection of its own. `flush` then waits until the node has read it.
+   * Sends a request on a connection of its own. `flush` then waits until the node has read it. The request of a named
+   * client is sent when its earlier ones have their replies.
    * `listsRejection`: `recent` keeps the request even if it fails immediately, which makes it a move in a sandbox.
    */
   async send(
@@ -101,16 +108,36 @@ export class PendingRequests {
       throw new Error(
         `n${nodeId} is not running. Resume or restart it, or send the request to another node.`,
       );
-    const connection = new StepConnection(nodeId, process.clientAddress, this.#options.dial, () => {
+    const { clientName } = prefixesOf(line);
+    const onSend = (): void => {
       this.#sent += 1;
-    });
+    };
+    const connection = new StepConnection(
+      nodeId,
+      process.clientAddress,
+      this.#options.dial,
+      onSend,
+      clientName,
+    );
     await (this.#options.host.isInMemory ? connection.connected : roundTrip(connection));
     const text = shortened(line, SHOWN_CHARS_MAX);
-    const request: Request = { text: text.trim(), connection, id: null, reply: null };
+    const predecessor = [...this.#open].findLast((each) => clientName && each.clientName === clientName);
+    const request: Request = {
+      text: text.trim(),
+      connection,
+      clientName,
+      predecessor,
+      id: null,
+      reply: null,
+    };
     this.#open.add(request);
-    const replied = execute(connection);
+    const start = (): Promise<ConsoleReply> => {
+      request.predecessor = undefined;
+      return execute(connection);
+    };
+    const replied = predecessor?.ended?.then(start) ?? start();
     const listed = this.#list(request);
-    void replied.catch(errorReply).then((reply) => {
+    request.ended = replied.catch(errorReply).then((reply) => {
       request.reply = reply;
       const isCanceled = !this.#open.delete(request);
       this.#recent = this.#recent.filter((each) => each !== listed);
@@ -131,7 +158,9 @@ export class PendingRequests {
   replyTo(request: Request, id?: number): ConsoleReply {
     if (request.reply !== null) return request.reply;
     request.id = id ?? this.#options.nextId();
-    const text = `Pending on n${request.connection.nodeId}. Deliver the held messages to let it finish`;
+    const { predecessor, connection } = request;
+    const state = predecessor ? `Queued behind "${predecessor.text}"` : `Pending on n${connection.nodeId}`;
+    const text = `${state}. Deliver the held messages to let it finish`;
     return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId: request.id, isPending: true };
   }
 
@@ -141,11 +170,13 @@ export class PendingRequests {
     await (this.#options.host.isInMemory ? this.#flushInMemory() : this.#flushSockets());
   }
 
-  /** A request that awaits no reply is about to send its next part or to finish. */
+  /** A request that awaits neither a reply nor its predecessor is about to send its next part or to finish. */
   async #flushInMemory(): Promise<void> {
     for (;;) {
       await this.#options.host.idle();
-      const busy = [...this.#open].filter(({ connection }) => !connection.isAwaitingReply);
+      const busy = [...this.#open].filter(
+        ({ connection, predecessor }) => !connection.isAwaitingReply && predecessor?.reply !== null,
+      );
       if (busy.length === 0) return;
       await Promise.all(busy.map(({ connection }) => connection.nextActivity()));
     }

@@ -5,6 +5,7 @@ import type { Receipt, Settled, WriteTrace } from '../../../engine/client/call.t
 import { ClientError, type ClientErrorDetails } from '../../../engine/client/client-error.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { NodeLink } from '../../../engine/client/node-link.ts';
+import type { ReadOptions } from '../../../engine/client/options.ts';
 import { TRACE, type TracedOptions } from '../../../engine/client/write-trace.ts';
 import type { ClientRequest, RequestResult } from '../../../engine/protocol/control/stepping.ts';
 import {
@@ -37,7 +38,7 @@ export class StepConnection implements KeyClient {
   readonly #waiters: (() => void)[] = [];
   #identity: { line: number; writes: number } | null = null;
 
-  constructor(nodeId: NodeId, address: string, dial: Dial, onSend = (): void => {}) {
+  constructor(nodeId: NodeId, address: string, dial: Dial, onSend = (): void => {}, name?: string) {
     let resolve = (): void => {};
     this.nodeId = nodeId;
     this.#onSend = onSend;
@@ -47,13 +48,14 @@ export class StepConnection implements KeyClient {
     this.#link = new NodeLink(
       address,
       { linkOpened: resolve, linkClosed: resolve },
-      { ...LINK_OPTIONS, dial, password: dial.password ?? null },
+      { ...LINK_OPTIONS, dial, name, password: dial.password ?? null },
     );
     this.#link.connect();
   }
 
-  readonly run: KeyClient['run'] = async (operation, options?: TracedOptions) => {
-    const { reply, receipt } = await this.#send(operation, !isRead(operation.command), options?.[TRACE]);
+  readonly run: KeyClient['run'] = async (operation, options?: TracedOptions & ReadOptions) => {
+    const request = { ...operation, consistency: options?.consistency };
+    const { reply, receipt } = await this.#send(request, !isRead(operation.command), options?.[TRACE]);
     return { ...operationResult(reply.fields, reply.value), receipt };
   };
 

@@ -3,20 +3,20 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
-import { readsOnly } from '../../shared/console/command-table.ts';
-import { withoutPrefixes } from '../../shared/console/line.ts';
+import { isStaleRead, readsOnly } from '../../shared/console/command-table.ts';
+import { prefixesOf, withoutPrefixes } from '../../shared/console/line.ts';
 import type { NodeTarget } from '../../shared/console/node-target.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { keyReply, nodeOf } from '../console/console.ts';
 import type { KeyClient, KeyCommand } from '../console/console-keys.ts';
+import type { StaleGetOptions } from '../console/stale-get.ts';
 import type { WriteTracker } from '../console/write-tracker.ts';
 import type { PendingRequests } from './pending-requests.ts';
 import type { StepMode } from './step-mode.ts';
 
-export interface StepRequestsOptions {
+export interface StepRequestsOptions extends StaleGetOptions {
   steps: StepMode;
   requests: PendingRequests;
-  view: () => ClusterView;
   writes: WriteTracker | undefined;
   /** Returns a client whose replies the checkers see. */
   observe: (client: KeyClient, isRetry: boolean) => KeyClient;
@@ -65,7 +65,9 @@ export class StepRequests {
     const write = this.#lastWrite;
     if (write === null) throw new Error('There is no write to retry. Send one first, for example "incr x".');
     const nodeId = target === null ? leaderIdOf(view()) : nodeOf(view(), target);
-    const line = `retry n${nodeId} (${withoutPrefixes(write.line)})`;
+    const { clientName } = prefixesOf(write.line);
+    const client = clientName === undefined ? '' : `${clientName}: `;
+    const line = `retry n${nodeId} (${client}${withoutPrefixes(write.line)})`;
     const identity = steps.rules().sessions ? write.identity : null;
     return this.#attempt({ ...write, line, identity, isRetry: true }, { kind: 'node', nodeId }, requestId);
   }
@@ -87,7 +89,7 @@ export class StepRequests {
     target: NodeTarget | null,
     requestId?: number,
   ): Promise<ConsoleReply> {
-    const { steps, requests, view, observe, writes } = this.#options;
+    const { steps, requests, view, observe, writes, acknowledged } = this.#options;
     const request = await steps.inTurn(() => {
       const nodeId = target === null ? defaultNode(view(), command) : nodeOf(view(), target);
       return requests.send(
@@ -95,7 +97,12 @@ export class StepRequests {
         line,
         (connection) => {
           if (identity !== null) connection.identifyWrites(identity);
-          return keyReply(observe(connection, isRetry), command, { view, writes, isStepping: true });
+          return keyReply(observe(connection, isRetry), command, {
+            view,
+            writes,
+            acknowledged,
+            isStepping: true,
+          });
         },
         this.#listsRejections(),
       );
@@ -112,7 +119,7 @@ export function leaderIdOf(view: ClusterView): NodeId {
 }
 
 function defaultNode(view: ClusterView, command: KeyCommand): NodeId {
-  const acceptsFollower = command.type === 'ping' && latestClaimant(view) === null;
+  const acceptsFollower = (command.type === 'ping' || isStaleRead(command)) && latestClaimant(view) === null;
   return acceptsFollower ? nodeOf(view, { kind: 'follower' }) : leaderIdOf(view);
 }
 

@@ -13,7 +13,7 @@ export interface Attached {
   engine: ClusterEngine;
   cluster: AttachedCluster;
   /** Gives JSON values as text. `at`: the address of the only member that it shall use. The caller closes it. */
-  connect(options?: { at?: string; deadlineMs?: number }): Client;
+  connect(options?: { at?: string; name?: string | undefined; deadlineMs?: number }): Client;
   sendRedis: SendRedis;
   /** Returns the member with its address as a client would enter it, which is with tls:// if the connections use TLS. */
   withScheme(process: ProcessView): ProcessView;
@@ -44,7 +44,7 @@ export function attached(
   const clusterId = () => answered()[0]?.status?.clusterId ?? '';
   return {
     ...{ engine, cluster },
-    connect({ at, deadlineMs = at === undefined ? DEADLINE_MS : ONE_MEMBER_DEADLINE_MS } = {}) {
+    connect({ at, name, deadlineMs = at === undefined ? DEADLINE_MS : ONE_MEMBER_DEADLINE_MS } = {}) {
       // Only members that have answered: another cluster may be at the address of one that has not.
       const members = answered().filter(({ address }) => (at ?? address) === address);
       const addresses = members.map(({ address }) => address).filter((address) => route(address) !== null);
@@ -53,6 +53,7 @@ export function attached(
       return createClient({
         addresses,
         clusterId,
+        name,
         stay,
         forward,
         deadlineMs,
@@ -62,8 +63,9 @@ export function attached(
         tls,
       });
     },
-    sendRedis: (address, argv) =>
+    sendRedis: (address, argv, { name }) =>
       sendRedis(address, argv, {
+        name,
         dial: tls ? createTlsDial(tls) : tcpDial,
         deadlineMs: DEADLINE_MS,
         route,

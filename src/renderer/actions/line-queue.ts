@@ -1,6 +1,7 @@
 // Runs the lines of the console. Commands on keys and pasted lines run one after another. Other typed commands run at once,
-// because the ones before may be waiting for just that, such as a `heal`.
+// because the ones before may be waiting for just that, such as a `heal`. The backend orders the commands of a named client.
 import { findAnyCommand } from '../../shared/console/dialects.ts';
+import { prefixesOf } from '../../shared/console/line.ts';
 
 export class LineQueue {
   readonly #run: (line: string) => Promise<void>;
@@ -20,7 +21,7 @@ export class LineQueue {
 
   /** A line that was typed. */
   submit(line: string): void {
-    if (isAboutKeys(line)) this.add([line]);
+    if (isAboutKeys(line) && prefixesOf(line).clientName === undefined) this.add([line]);
     else void this.#run(line);
   }
 

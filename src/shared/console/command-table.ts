@@ -25,6 +25,11 @@ export function isSteppingCommand(command: ConsoleCommand): command is SteppingC
   return COMMAND_TABLE[command.type].isStepping === true;
 }
 
+export function isStaleRead(command: ConsoleCommand | null): boolean {
+  if (command?.type === 'at') return isStaleRead(command.command);
+  return command?.type === 'operations' && command.isStale === true;
+}
+
 /** Returns whether the command leaves the cluster and its keys unchanged. */
 export function readsOnly(command: ConsoleCommand): boolean {
   if (command.type === 'at') return readsOnly(command.command);

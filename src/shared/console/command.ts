@@ -12,20 +12,28 @@ export type SteppingCommand = DefinedCommand<'steps'>;
 
 type LinkFaultType = { type: 'partition' | 'link' };
 
+/** `clientName` is set on the outermost command of a line such as `alice: get x`. */
+type Named = { clientName?: string };
+
 export type ConsoleCommand =
   | Exclude<DefinedCommand, LinkFaultType>
   /** `isStored` marks a line of a lesson, whose link faults end with the process that applies them. */
   | (Extract<DefinedCommand, LinkFaultType> & { isStored?: true })
-  /** Several operations are one transaction, or with `isSeparate` one request each. */
-  | { type: 'operations'; operations: readonly TransactionOperation[]; isSeparate?: true }
+  /** Several operations are one transaction, or with `isSeparate` one request each. `isStale` marks one `get --stale`. */
+  | ({
+      type: 'operations';
+      operations: readonly TransactionOperation[];
+      isSeparate?: true;
+      isStale?: true;
+    } & Named)
   /** Runs on a node's Redis API. `argv` starts with the name in lower case. */
-  | { type: 'redis'; argv: readonly [string, ...string[]]; target?: NodeTarget }
-  | { type: 'txn'; request: TransactionRequest }
+  | ({ type: 'redis'; argv: readonly [string, ...string[]]; target?: NodeTarget } & Named)
+  | ({ type: 'txn'; request: TransactionRequest } & Named)
   /** Watches all keys when both `prefix` and `key` are null. `fromRevision` null: from now on. */
   | { type: 'watch'; prefix: string | null; key: string | null; fromRevision: number | null }
   /** `watchId` null: all of them. */
   | { type: 'unwatch'; watchId: number | null }
-  | { type: 'scan'; prefix: string; limit: number; match?: string; start?: string; end?: string }
-  | { type: 'ping' }
+  | ({ type: 'scan'; prefix: string; limit: number; match?: string; start?: string; end?: string } & Named)
+  | ({ type: 'ping' } & Named)
   /** Carries out a command on keys by a client that uses only this node. */
-  | { type: 'at'; target: NodeTarget; command: ConsoleCommand };
+  | ({ type: 'at'; target: NodeTarget; command: ConsoleCommand } & Named);

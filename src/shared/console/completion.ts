@@ -1,6 +1,7 @@
 // Helps while a line is being typed: completes the word at the cursor, and tells which argument comes next.
 
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { clientNamedBy } from './client-name.ts';
 import type { ArgumentHelp, CommandHelp } from './command-help.ts';
 import { argumentText } from './command-help.ts';
 import { COMMAND_HELP } from './commands.ts';
@@ -57,12 +58,14 @@ function activeArgument(command: CommandHelp, position: number): number | null {
   return command.arguments.at(-1)?.repeated ? command.arguments.length - 1 : null;
 }
 
-/** The word at or right before the cursor. Empty where a new word would begin. */
+/** The word at or right before the cursor. Empty where a new word would begin. `words` omits the name of a client. */
 function wordAt(
   line: string,
   cursor: number,
 ): { word: Pick<Word, 'start' | 'end'>; index: number; words: Word[] } {
-  const words = splitWords(line);
+  const all = splitWords(line);
+  const [first] = all;
+  const words = first && clientNamedBy(first) !== undefined && cursor > first.end ? all.slice(1) : all;
   const index = words.findIndex((word) => cursor >= word.start && cursor <= word.end);
   const word = words[index];
   if (word) return { word, index, words };
@@ -88,7 +91,7 @@ function optionsFor(words: readonly Word[], index: number, context: CompletionCo
   // Options may come in any order, so all the remaining ones are offered.
   const flags = command.arguments.slice(index - 1).flatMap(flagOf);
   const options = due === undefined ? [] : argumentOptions(due, context);
-  return [...new Set([...options, ...flags])];
+  return [...new Set([...options, ...flags, ...(command.name === 'get' && index === 2 ? ['--stale'] : [])])];
 }
 
 function argumentOptions(argument: ArgumentHelp, context: CompletionContext): readonly string[] {

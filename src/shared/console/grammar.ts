@@ -3,6 +3,7 @@
 
 import { findInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import { checkCount, locatedAt, Refusal, refuse, targetOf, wholeOf, wrongArguments } from './arguments.ts';
+import { clientNamedBy } from './client-name.ts';
 import type { ConsoleCommand } from './command.ts';
 import type { CommandHelp } from './command-help.ts';
 import { COMMAND_TABLE } from './command-table.ts';
@@ -13,12 +14,21 @@ import { findAnyCommand, parseDialect } from './dialects.ts';
 import { hasBytes, withBytes } from './escapes.ts';
 import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
-import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
+import {
+  isStaleOption,
+  parseGet,
+  parseOperationCommand,
+  parseScan,
+  parseTransaction,
+  parseWatch,
+} from './key-grammar.ts';
 import { modifierOf, splitWords, WORDS_MAX, type Word } from './line.ts';
 import { unknownCommand } from './unknown-command.ts';
 
 const WATCH_ID_MAX = 2 ** 32 - 1;
 const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
+const INVALID_CLIENT_NAME =
+  'The name of a client starts with a letter, and has at most 16 ASCII letters, digits, hyphens and underscores.';
 
 /** `command` is null for an empty line or a comment (`# …`). An error in text of several lines may have a `position`. */
 export type ParsedLine =
@@ -35,9 +45,9 @@ export function parseConsoleLine(line: string): ParsedLine {
       refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
     rejectInvisible(line);
     const modifier = modifierOf(words);
-    if (modifier === undefined) return { ok: true, command: parseAt(line, words) };
-    // Each modifier stands for an earlier syntax, and all of those compared JSON by its text.
-    const command = withTextComparisons(parseAt(line, words.slice(1)));
+    if (modifier === undefined) return { ok: true, command: parseNamed(line, words) };
+    // Each modifier stands for an earlier syntax. All of those compared JSON by its text, and had no `get --stale`.
+    const command = withTextComparisons(parseNamed(line, withStaleAsKey(words.slice(1))));
     if (modifier === 'legacy') return { ok: true, command: withLegacyComparisons(command) };
     return { ok: true, command: modifier === 'separately' ? asSeparateRequests(command) : command };
   } catch (error) {
@@ -54,10 +64,45 @@ function asSeparateRequests(command: ConsoleCommand): ConsoleCommand {
   return { ...command, isSeparate: true };
 }
 
+/** Marks `--stale` as data if it is the first key of a `get`. A line with a client's name has no earlier meaning. */
+function withStaleAsKey(words: readonly Word[]): readonly Word[] {
+  const nameAt = words[0]?.text.toLowerCase() === 'at' ? 2 : 0;
+  const key = words[nameAt + 1];
+  const isGet = words[nameAt]?.text.toLowerCase() === 'get';
+  return isGet && key && isStaleOption(key) ? words.with(nameAt + 1, { ...key, quoted: true }) : words;
+}
+
+/** Parses a command with the optional name of its client. */
+function parseNamed(line: string, words: readonly Word[]): ConsoleCommand {
+  const [first, ...rest] = words;
+  const clientName = clientNamedBy(first);
+  if (clientName === undefined) {
+    if (first?.quoted === false && /^[^{].*:$/.test(first.text)) refuse(INVALID_CLIENT_NAME);
+    return parseAt(line, words);
+  }
+  const needsKeyCommand = `Expected a key command after "${clientName}:", other than watch or unwatch. Example: ${clientName}: get color`;
+  if (rest.length === 0) refuse(needsKeyCommand);
+  const modifier = modifierOf(rest);
+  if (modifier !== undefined) refuse(`Put "${modifier}" before the name of the client.`);
+  const command = parseAt(line, rest);
+  switch (command.type) {
+    case 'operations':
+    case 'txn':
+    case 'scan':
+    case 'ping':
+    case 'redis':
+    case 'at':
+      return { ...command, clientName };
+    default:
+      return refuse(needsKeyCommand);
+  }
+}
+
 /** Parses a command with its optional `at NODE`. */
 function parseAt(line: string, words: readonly Word[]): ConsoleCommand {
   const help = findCommand(words[0]?.text ?? '');
   if (help?.name !== 'at') return parseWords(line, words);
+  if (clientNamedBy(words[2]) !== undefined) refuse(`Put ${words[2]?.text} before "at".`);
   const name = words[2]?.text ?? wrongArguments(help, AT_NEEDS_KEY_COMMAND);
   if ((findCommand(name)?.group ?? 'keys') !== 'keys') wrongArguments(help, AT_NEEDS_KEY_COMMAND);
   const target = targetOf(help, words[1]?.text);
@@ -114,6 +159,7 @@ function parseOwnForm([first, ...rest]: readonly Word[]): ConsoleCommand {
 }
 
 function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  if (help.name === 'get') return parseGet(help, words);
   if (OPERATION_COMMANDS.includes(help)) return parseOperationCommand(help, words);
   switch (help.name) {
     case 'txn':

@@ -43,7 +43,9 @@ const EXPIRE_CONDITIONS: Partial<Record<ExpireCondition, ExpireCommand['onlyIf']
 export function parseJsonRequest(json: string): ConsoleCommand {
   const request = parseRequest(json);
   if ('consistency' in request && request.consistency === 'stale')
-    refuse('Console reads are linearizable. Remove "consistency", or see each node\'s copy in the Keys tab.');
+    refuse(
+      'In the console, a JSON request is linearizable. Remove "consistency", or use "get <key> --stale".',
+    );
   switch (request.type) {
     case 'refused':
       return refuse(

@@ -52,6 +52,18 @@ export function parseOperationCommand(
   return { type: 'operations', operations };
 }
 
+export function isStaleOption(word: Word | undefined): boolean {
+  return word?.quoted === false && word.text.toLowerCase() === '--stale';
+}
+
+export function parseGet(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const keys = words.filter((word) => !isStaleOption(word));
+  if (keys.length === words.length) return parseOperationCommand(help, words);
+  if (keys.length !== 1)
+    refuse('A stale read takes one key, as in: get color --stale. If --stale is a key, put it in quotes.');
+  return { type: 'operations', operations: parseOperations(help, keys), isStale: true };
+}
+
 function parseOperations(
   help: CommandHelp,
   words: readonly Word[],

@@ -10,8 +10,9 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { AddonCluster } from '../addon-cluster.ts';
 import { NOT_IN_AUTOPLAY } from '../autoplay.ts';
 import type { Mode } from '../mode.ts';
+import { clientOf } from './client-name.ts';
 import type { ConsoleCommand } from './command.ts';
-import { COMMAND_TABLE } from './command-table.ts';
+import { COMMAND_TABLE, isStaleRead } from './command-table.ts';
 import { redisUnavailable } from './equivalents.ts';
 import { stateObstacle } from './state-obstacle.ts';
 
@@ -70,6 +71,8 @@ function addonRefusal({ profile, commands, refusals }: AddonCluster, command: Co
   const needs = isForDisks ? 'disks' : COMMAND_TABLE[command.type].needs;
   const lacking = needs && profile.unsupported[needs];
   if (lacking !== undefined) return `${lacking}.`;
+  if (clientOf(command) !== undefined) return 'This cluster has no named clients. Omit the name.';
+  if (isStaleRead(command)) return 'This cluster has no stale reads. Omit --stale.';
   return commands.includes(command.type) ? null : (refusals[command.type] ?? refusals.default);
 }
 

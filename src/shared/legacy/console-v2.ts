@@ -1,8 +1,10 @@
 // Converts the console lines of lessons up to format 2, and of links and work up to version 3. Those lines compared JSON
-// by its stored text, and their `cas` stored text, which the modifier `by-text` now selects.
+// by its stored text, and their `cas` stored text, which the modifier `by-text` now selects. It also keeps `--stale`
+// as the first key of a `get`.
 import { comparesJson } from '../console/comparisons.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
-import { modifierOf, splitWords } from '../console/line.ts';
+import { isStaleOption } from '../console/key-grammar.ts';
+import { modifierOf, prefixesOf, splitWords } from '../console/line.ts';
 import type { SavedMove } from '../lessons/draft-sandbox-lesson.ts';
 
 const MODIFIER = 'by-text ';
@@ -26,6 +28,9 @@ export function withTextModifiers(moves: readonly SavedMove[]): SavedMove[] {
 }
 
 function needsModifier(line: string): boolean {
+  const { length, clientName } = prefixesOf(line);
+  const [name, key] = splitWords(line.slice(length), 2);
+  if (clientName === undefined && name?.text.toLowerCase() === 'get' && isStaleOption(key)) return true;
   const parsed = parseConsoleLine(line);
   return parsed.ok && parsed.command !== null && comparesJson(parsed.command);
 }

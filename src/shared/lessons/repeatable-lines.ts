@@ -5,12 +5,13 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { findAnyCommand } from '../console/dialects.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
-import { MODIFIERS } from '../console/line.ts';
+import { prefixesOf } from '../console/line.ts';
 import { NodeHistory } from './node-history.ts';
 import { deadInOrder, idsInState, sampleText } from './texts.ts';
 import type { TypedLine } from './typed-line.ts';
 
-const NODE = /\bn\d+\b/gi;
+/** A word before a colon is the name of a client. */
+const NODE = /\bn\d+\b(?![\w-]*:)/gi;
 
 export function repeatableLines(typed: readonly Pick<TypedLine, 'line' | 'ok' | 'before'>[]): string[] {
   const history = new NodeHistory();
@@ -24,8 +25,9 @@ export function repeatableLines(typed: readonly Pick<TypedLine, 'line' | 'ok' | 
     );
     const leaderId = latestClaimant(view)?.process.nodeId;
     const hasLeader =
-      /\bleader\b/i.test(text.slice(0, nodesEndIn(text))) || names.some(([, name]) => name === 'leader');
-    if (hasLeader && leaderId !== undefined && !/^\s*at\s/i.test(text)) targetedLeaders.add(leaderId);
+      /\bleader\b(?![\w-]*:)/i.test(text.slice(0, nodesEndIn(text))) ||
+      names.some(([, name]) => name === 'leader');
+    if (hasLeader && leaderId !== undefined && !prefixesOf(text).hasNode) targetedLeaders.add(leaderId);
     const hasFaults = view.nodes.some(({ disk, links }) => disk.length + links.length > 0);
     return { line, text, names: new Map(names), hasFaults };
   });
@@ -98,8 +100,9 @@ function shortened(line: string, { nodes }: ClusterView): string {
 
 /** The part of a line that may name nodes ends here. After it, n1 is a key or a value. */
 function nodesEndIn(line: string): number {
-  const [at] = new RegExp(String.raw`^\s*((${MODIFIERS.join('|')})\s+)?at\s+\S+`, 'i').exec(line) ?? [];
-  if (at !== undefined) return at.length;
+  const { length, hasNode } = prefixesOf(line);
+  if (hasNode) return length;
+  const hasPrefix = line.slice(0, length).trim() !== '';
   const [verb = ''] = line.trim().split(/\s/);
-  return MODIFIERS.includes(verb.toLowerCase()) || findAnyCommand(verb)?.group === 'keys' ? 0 : line.length;
+  return hasPrefix || findAnyCommand(verb)?.group === 'keys' ? 0 : line.length;
 }

@@ -1,7 +1,7 @@
 // What a lesson shows of a command's reply.
 
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
-import { isSteppingCommand, readsOnly } from '../console/command-table.ts';
+import { isStaleRead, isSteppingCommand, readsOnly } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import type { ConsoleReply } from '../contract.ts';
 import type { LessonEvent } from './run-types.ts';
@@ -35,6 +35,8 @@ export function repliedLines({
   const all = (isRead ? lines : lines.filter(({ tone }) => tone === 'value')).map(({ tone, text }) => ({
     ...{ tone, text: text.length > LINE_CHARS_MAX ? `${text.slice(0, LINE_CHARS_MAX)} …` : text },
   }));
+  const source = isStaleRead(command) ? lines[0]?.suffix : undefined;
+  if (source !== undefined) return [...all, { tone: 'note', text: source.trim() }];
   if (all.length <= LINES_MAX) return all;
   return [...all.slice(0, LINES_MAX), { tone: 'note', text: `… ${all.length - LINES_MAX} more lines` }];
 }

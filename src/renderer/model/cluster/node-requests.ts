@@ -6,8 +6,9 @@ import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { APP_PREFIX } from '../../../shared/app-prefix.ts';
 import { forbiddenKind } from '../../../shared/console/allowed-moves.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
+import { isStaleRead } from '../../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
-import { withoutPrefixes } from '../../../shared/console/line.ts';
+import { prefixesOf, withoutPrefixes } from '../../../shared/console/line.ts';
 import { refusalOf } from '../../../shared/console/refusal.ts';
 import { allowedMoves } from '../../../shared/console/state-obstacle.ts';
 import type { Mode } from '../../../shared/mode.ts';
@@ -70,6 +71,8 @@ export function requestLine(
 
 /** Returns a request in the notation of the log entries, such as `x←3`. */
 export function requestLabel(line: string): string {
+  const { clientName } = prefixesOf(line);
+  if (clientName !== undefined) return `${clientName}: ${requestLabel(withoutPrefixes(line))}`;
   // A retry is listed with the write that it repeats, as in `retry n2 (incr x)`.
   const repeated = /^retry n\d+ \((.*)\)$/s.exec(line)?.[1];
   if (repeated !== undefined) return `Retry ${requestLabel(repeated)}`;
@@ -81,7 +84,8 @@ export function requestLabel(line: string): string {
   const key = operation.key === OWN_CLUSTER_KEY ? '…:x' : String(operation.key);
   if (operation.command === 'set') return inlineCommand(`${key}←${operation.value}`);
   if (operation.command === 'incr') return `${inlineCommand(key)}+=${operation.by ?? 1}`;
-  return operation.command === 'get' ? `Read ${inlineCommand(key)}` : withoutPrefixes(line);
+  if (operation.command !== 'get') return withoutPrefixes(line);
+  return `${isStaleRead(commandOf(line)) ? 'Stale read' : 'Read'} ${inlineCommand(key)}`;
 }
 
 /** A longer reply is shown only as a tooltip. */

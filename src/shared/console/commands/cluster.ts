@@ -18,8 +18,9 @@ const AT: CommandDefinition<never> = {
     name: 'at',
     aliases: [],
     arguments: [TARGET, { name: 'key command', kind: 'text', repeated: true }],
-    summary: 'Send a key command to one node only, for example to see how a partitioned node replies.',
-    examples: ['at n3 get greeting', 'at follower set greeting hello'],
+    summary:
+      'Send a key command to one node only, for example to see how a partitioned node replies. With get --stale, the node reads its own copy.',
+    examples: ['at n3 get greeting', 'at follower set greeting hello', 'at n3 get greeting --stale'],
   },
   variants: [],
 };

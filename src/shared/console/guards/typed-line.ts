@@ -5,7 +5,7 @@ import { Refusal, refuse } from '../arguments.ts';
 import { findCommand } from '../commands.ts';
 import { findAnyCommand } from '../dialects.ts';
 import { type ParsedLine, parseConsoleLine } from '../grammar.ts';
-import { isSetOption, missingValue } from '../key-grammar.ts';
+import { isSetOption, isStaleOption, missingValue } from '../key-grammar.ts';
 import { excerpt, spansOf, splitWords, WORDS_MAX, type Word, withoutPrefixes } from '../line.ts';
 import { shownKey, shownValue } from '../quoting.ts';
 import {
@@ -81,6 +81,8 @@ function guardTransaction(line: string, words: readonly Word[]): void {
     guardOptions(first, args);
     if (name === 'bulk-set') guardBatch(line, args);
     else if (name === 'set') guardSet(args);
+    else if (name === 'get' && isStaleOption(args[0]))
+      refuse('A transaction cannot have a stale read. If --stale is a key, put it in quotes.');
     operation = [];
   };
   for (const word of words) {
