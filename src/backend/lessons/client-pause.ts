@@ -6,6 +6,8 @@ import type { WriteChecker } from '../clients/write-checker.ts';
 
 /** At pace 1. A fault of an earlier step can prevent all writes. */
 const RESUME_MS_MAX = 2000;
+/** A chart draws the outage of a fault over the last sample before it. */
+const SAMPLES_MIN = 2;
 const POLL_MS = 20;
 
 export class ClientPause {
@@ -43,8 +45,8 @@ export class ClientPause {
     while (this.#writeChecker.isWriting && cluster.now() < resumedAt + RESUME_MS_MAX * cluster.pace()) {
       const view = cluster.view();
       const isAcknowledged = (this.#writeChecker.lastAcknowledged?.startedAt ?? 0) >= resumedAt;
-      const isSampled = view.samples.some(({ at, intervalMs }) => at - intervalMs >= resumedAt);
-      if (leaderOf(view) === null || (isAcknowledged && isSampled)) return;
+      const samples = view.samples.filter(({ at, intervalMs }) => at - intervalMs >= resumedAt);
+      if (leaderOf(view) === null || (isAcknowledged && samples.length >= SAMPLES_MIN)) return;
       await cluster.wait(POLL_MS);
     }
   }

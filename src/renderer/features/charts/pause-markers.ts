@@ -18,3 +18,8 @@ export function withPauseMarkers(
   );
   return [...markers, ...added].sort((left, right) => left.at - right.at);
 }
+
+/** These keep their labels beside those of a later incident, whose outage the pause would otherwise seem to be. */
+export function isPauseMarker({ id }: ChartMarker): boolean {
+  return id < 0;
+}

@@ -12,7 +12,7 @@ import { useCluster, useInterface, usePanel, useTape, useView } from '../../hook
 import { type ChartRow, chartRows, chartSpanMs, currentRow, ROWS_MAX, thinned } from './chart-data.ts';
 import { type ChartMarker, chartMarkers, currentMarkers } from './chart-markers.ts';
 import { type IncidentRows, incidentRows, incidentStart } from './incident-rows.ts';
-import { withPauseMarkers } from './pause-markers.ts';
+import { isPauseMarker, withPauseMarkers } from './pause-markers.ts';
 import { useRestingSamples } from './use-resting-samples.ts';
 
 export interface ChartData {
@@ -77,7 +77,7 @@ export function useChartData(wantedMs: number, { keepsIncident = false } = {}): 
       isNow: pastAt === null && !isResting,
       rows,
       markers: visible,
-      labelled: currentMarkers(visible, startedAt),
+      labelled: [...new Set([...visible.filter(isPauseMarker), ...currentMarkers(visible, startedAt)])],
       gaps,
       timing,
       current: currentRow({ rows: chartRows(samples.slice(-2), since), gaps, timing }),

@@ -15,7 +15,7 @@ type QuestionLine = Extract<LessonLine, { kind: 'question' }>;
 
 export function expectationLabel(text: string): string {
   const parsed = parseExpectation(text);
-  return 'error' in parsed ? text : parsed.label;
+  return 'error' in parsed ? text.replace(/^the /, 'The ') : parsed.label;
 }
 
 /** The explanations that were revealed after the line at `position`. */
