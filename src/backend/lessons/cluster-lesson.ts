@@ -216,7 +216,7 @@ export class ClusterLesson {
 function isWhole(view: ClusterView): boolean {
   const isWell = ({ process, disk, links }: NodeView) =>
     process.state === 'running' && disk.length + links.length === 0;
-  return view.nodes.every(isWell) && !isStepping(view);
+  return view.nodes.every(isWell) && !isStepping(view) && view.clientFaults === undefined;
 }
 
 export function nodeIdsOf({ nodes }: ClusterView): readonly NodeId[] {

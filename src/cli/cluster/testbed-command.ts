@@ -27,6 +27,9 @@ stop when it exits.
   POST /clusters/1/kill-at      {"point":"after-commit","key":"sold"}
                                                    "prefix" instead of "key"; "nth" selects a later write
   POST /clusters/1/killed       {}                 waits for that kill
+  POST /clusters/1/lose-reply   {"client":"shop"}  also lose-request and hold-request; "key", "prefix", "nth"
+  POST /clusters/1/struck       {}                 waits for the request that the last of these strikes
+  POST /clusters/1/release-requests {}             executes the held requests, or those of "client"
   POST /clusters/1/run          {"line":"status"}  runs a console command
   POST /clusters/1/heal         {}                 removes all faults and restarts nodes that are down
   GET /clusters/1, DELETE /clusters/1

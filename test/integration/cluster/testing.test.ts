@@ -209,6 +209,14 @@ describe('quorumlab testbed', () => {
     await ask('POST', '/clusters/1/kill-at', { point: 'after-commit', prefix: 'so', nth: 1 });
     expect((await ask('POST', '/clusters/1/run', { line: 'incr sold' })).body).toEqual({ reply: '1' });
     expect((await ask('POST', '/clusters/1/killed', {})).body).toEqual({ node: expect.any(Number) });
+    await ask('POST', '/clusters/1/hold-request', { client: 'alice', key: 'sold' });
+    const { addresses } = started.body as { addresses: string[] };
+    const alice = createClient({ addresses, name: 'alice' });
+    const sold = alice.incr('sold').finally(() => alice.close());
+    expect((await ask('POST', '/clusters/1/struck', {})).body).toMatchObject({ client: 'alice' });
+    expect((await ask('POST', '/clusters/1/release-requests', {})).body).toEqual({ released: 1 });
+    expect((await sold).value).toBe(2);
+    expect(await ask('POST', '/clusters/1/lose-reply', { nth: 0 })).toMatchObject({ status: 400 });
     const lying = await ask('POST', '/clusters/1/disk-fault', { node: 'all', name: 'sync-lies' });
     expect(lying.body).toMatchObject({ nodes: { length: 2 } });
     expect(await ask('POST', '/clusters/1/kill', { node_id: 2 })).toMatchObject({ status: 400 });

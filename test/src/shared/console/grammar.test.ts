@@ -72,6 +72,11 @@ describe('a console line becomes a command', () => {
       'kill leader --at after-commit --prefix job: --nth 3',
       { type: 'killAt', point: 'after-commit', key: null, prefix: 'job:', nth: 3 },
     ],
+    [
+      'lose-reply alice --key sold --nth 2',
+      { type: 'clientFault', fault: 'lose-reply', client: 'alice', key: 'sold', nth: 2 },
+    ],
+    ['release-request', { type: 'releaseRequest' }],
     ['kill N1', { type: 'kill', target: { kind: 'node', nodeId: 1 } }],
     ['restart 2', { type: 'restart', target: { kind: 'node', nodeId: 2 } }],
     ['pause follower', { type: 'pause', target: { kind: 'follower' } }],
