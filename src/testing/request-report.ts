@@ -1,6 +1,11 @@
 // Reads the requests of a backend, and prints them as the text attachment of a failure.
 import { sleep } from '../../engine/client/timer.ts';
-import { type ClientRequest, isInDoubt, type RequestList } from '../analysis/model/client-request.ts';
+import {
+  type ClientRequest,
+  isInDoubt,
+  type ReportGap,
+  type RequestList,
+} from '../analysis/model/client-request.ts';
 import type { OutlineMark } from '../analysis/timeline/outline.ts';
 import type { Bridge } from '../shared/contract.ts';
 import { RequestMirror } from '../shared/requests/request-mirror.ts';
@@ -19,19 +24,37 @@ const FATE_WAIT_MS_MAX = 1000;
 const POLL_MS = 20;
 const HEADER = ['', 'request', 'time', 'connection', 'node', 'command', 'entry', 'outcome'];
 
-/** Resolves to the list with every request that a node had answered before the call. */
-export async function readRequests(backend: Pick<Bridge, 'call'>): Promise<RequestList> {
+/**
+ * Resolves to the list with every request that a node had answered before the call, or with a gap for a node that does not
+ * respond. It waits up to `fateWaitMs` for the fate of the entries that have no reply.
+ */
+export async function readRequests(
+  backend: Pick<Bridge, 'call'>,
+  fateWaitMs = FATE_WAIT_MS_MAX,
+): Promise<RequestList> {
   const { nodes } = await backend.call('cluster:view', undefined);
   const running = nodes.filter(({ process }) => process.state === 'running');
   // A node's messages arrive in order, so its earlier reports precede its answer to any call.
-  await Promise.allSettled(
-    running.map(({ process: { nodeId } }) => backend.call('node:entries', { nodeId, from: 1, count: 1 })),
-  );
+  const silences = await Promise.all(running.map(({ process }) => silenceOf(backend, process.nodeId)));
   const mirror = new RequestMirror(backend);
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const list = await mirror.read();
-    if (waitedMs >= FATE_WAIT_MS_MAX || !list.requests.some(awaitsFate)) return list;
+    if (waitedMs >= fateWaitMs || !list.requests.some(awaitsFate))
+      return { ...list, gaps: [...list.gaps, ...silences.flat()] };
     await sleep(POLL_MS);
+  }
+}
+
+/** Resolves to a gap if the node does not answer a call. A node that exits meanwhile has a gap already. */
+async function silenceOf(backend: Pick<Bridge, 'call'>, node: number): Promise<ReportGap[]> {
+  try {
+    await backend.call('node:entries', { nodeId: node, from: 1, count: 1 });
+    return [];
+  } catch {
+    const { nodes } = await backend.call('cluster:view', undefined);
+    const state = nodes.find(({ process }) => process.nodeId === node)?.process.state;
+    if (state === 'crashed' || state === 'stopped') return [];
+    return [{ at: Date.now(), node, reason: `n${node} did not respond` }];
   }
 }
 

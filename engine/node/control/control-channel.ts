@@ -64,21 +64,36 @@ const UNREAD_REQUESTS_MAX = 50_000;
 let unread = 0;
 /** Those of the unread messages that have reports of requests, in order. */
 const unreadRequests = new Set<NodeMessage>();
+/** The latest dropped message with reports of requests. It has their total, so it precedes the next message. */
+let lastDropped: NodeMessage | null = null;
 
 /** Returns the messages with reports of requests that have not left this process, because the parent is not reading. */
 export function unsentRequestMessages(): NodeMessage[] {
-  return [...unreadRequests];
+  return [...unreadRequests, ...(lastDropped === null ? [] : [withClock(lastDropped)])];
 }
 
 /** Drops statuses and events when too many wait: another status comes soon, and events have numbers that show a gap. */
 function send(message: NodeMessage): void {
   const mayBeDropped = message.type === 'status' || message.type === 'events';
-  const hasRequests =
-    message.type === 'events' && message.events.some(({ event }) => event.type === 'requests');
-  if (mayBeDropped && unread >= (hasRequests ? UNREAD_REQUESTS_MAX : UNREAD_MAX)) return;
+  const isReport = hasRequests(message);
+  if (mayBeDropped && unread >= (isReport ? UNREAD_REQUESTS_MAX : UNREAD_MAX)) {
+    if (isReport) lastDropped = message;
+    return;
+  }
+  // The parent relies on a reply following every earlier report, or a report that shows the gap.
+  if (lastDropped !== null) write(lastDropped);
+  lastDropped = null;
+  write(message);
+}
+
+function hasRequests(message: NodeMessage): boolean {
+  return message.type === 'events' && message.events.some(({ event }) => event.type === 'requests');
+}
+
+function write(message: NodeMessage): void {
   unread++;
   const sent = withClock(message);
-  if (hasRequests) unreadRequests.add(sent);
+  if (hasRequests(message)) unreadRequests.add(sent);
   // An error is ignored: when the parent is gone, `disconnect` says so.
   process.send?.(sent, undefined, undefined, () => {
     unread--;

@@ -1,5 +1,5 @@
-// Describes a Redis command on keys, and its reply, for the request reporter. No other command's arguments or reply are
-// described, because they can hold a password.
+// Describes a Redis command on keys, and its reply, for the request reporter. Another command is described only if it is
+// rejected, and without its arguments, because they can hold a password.
 import { type ByteString, readByteString, textFromByteString } from '../../protocol/bytes/byte-string.ts';
 import type { ReplySummary } from '../../protocol/control/request-report.ts';
 import { quoted } from '../../protocol/operations/command-text.ts';
@@ -12,6 +12,7 @@ import {
   reportedText,
   reportedWord,
 } from '../requests/request-text.ts';
+import { unsupportedReason } from './errors.ts';
 import type { BoundCommand, Queued, RespSession } from './session.ts';
 
 /** The most arguments, commands of a transaction, or elements of a reply that are read for a text. */
@@ -36,6 +37,8 @@ export function describeRequest(request: Queued, { transaction, name }: RespSess
   const commands = transaction?.queued ?? [request];
   const onKeys = commands.filter(({ bound }) => isOnKeys(bound));
   const texts = commands.slice(0, PARTS_MAX).map(commandText);
+  for (const rejected of transaction?.rejected.toReversed() ?? [])
+    texts.splice(rejected.after, 0, `${rejected.name} (rejected)`);
   const isWrite = onKeys.some(({ bound }) => bound.body.kind === 'write');
   const content = onKeys.map(({ bound, argv }) => [bound.spec.name, argv.slice(1)]);
   return {
@@ -47,6 +50,31 @@ export function describeRequest(request: Queued, { transaction, name }: RespSess
     ...(isWrite && { fingerprint: fingerprintOf(content) }),
     summarizeReply: onKeys.length === commands.length ? summarizeReply : summarizeWithoutElements,
   };
+}
+
+/** Returns the name under which a rejected command is listed. A word that looks like no command may be a password. */
+export function rejectedName(word: ByteString): string {
+  return /^[a-z][a-z._]{0,23}$/i.test(word) ? word.toLowerCase() : 'unknown';
+}
+
+/** Describes a command by its name alone. An error quotes arguments, so its quotations are left out too. */
+export function describeRejected(command: string, session: RespSession): DescribedRequest {
+  return {
+    command,
+    text: command,
+    keys: [],
+    isWrite: false,
+    clientName: reportedName(session.name),
+    summarizeReply(reply) {
+      const summary = summarizeReply(reply);
+      return { ...summary, text: summary.text.replace(/ '.*/s, reasonOf(command)) };
+    },
+  };
+}
+
+function reasonOf(command: string): string {
+  const reason = unsupportedReason(command);
+  return reason === null ? ' …' : `: ${reason}`;
 }
 
 export function keysOf({ bound, argv }: Queued): ByteString[] {

@@ -6,7 +6,14 @@ import { arityError, arityFits, subcommandError } from '../../protocol/redis/com
 import type { RequestInterceptor } from '../requests/request-interceptor.ts';
 import type { CommandIndex } from './command-index.ts';
 import { abort, failWatch } from './commands/transactions.ts';
-import { describeRequest, executedCommands, isReported, keysOf } from './describe-request.ts';
+import {
+  describeRejected,
+  describeRequest,
+  executedCommands,
+  isReported,
+  keysOf,
+  rejectedName,
+} from './describe-request.ts';
 import { unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';
 import { jsonHint } from './inline.ts';
@@ -33,12 +40,16 @@ const TOO_MANY_ARGUMENTS = `ERR more than ${ARGUMENTS_MAX} arguments in one comm
 /** Likewise. Twice the longest key; to parse as much takes a tenth of a second at worst. */
 const PATTERN_BYTES_MAX = 128 * 1024;
 const PATTERNS_TOO_LONG = `ERR more than ${PATTERN_BYTES_MAX} bytes of patterns in one command or transaction`;
+/** A transaction's description names this many of its rejected commands. */
+const REJECTED_MAX = 10;
 
 export class RespDispatcher implements RespSink {
   readonly #session: RespSession;
   readonly #commands: CommandIndex;
   /** What the commands that the node answers by itself have taken since others had their turn. */
   #spentMs = 0;
+  /** The current command is in the list of requests. */
+  #isListed = false;
 
   constructor(session: RespSession, commands: CommandIndex) {
     this.#session = session;
@@ -53,9 +64,10 @@ export class RespDispatcher implements RespSink {
   command(args: RespArgs): void {
     const session = this.#session;
     if (session.replies === 'skip') session.replies = 'skipNext';
+    this.#isListed = false;
     const bound = this.#commands.find(args);
     if (bound === null) {
-      this.#reject(unknownCommand(argvOf(args)));
+      this.#reject(args, unknownCommand(argvOf(args)));
       return;
     }
     session.lastCommand = bound.spec.name;
@@ -65,15 +77,17 @@ export class RespDispatcher implements RespSink {
     if (misuse !== null) {
       if (misuse === TOO_MANY_ARGUMENTS && bound.spec.name === 'watch') failWatch(session);
       if (session.transaction !== null && bound.spec.name === 'exec') session.answer(abort(session, misuse));
-      else this.#reject(error(misuse));
+      else this.#reject(args, error(misuse));
       return;
     }
     if (!session.authenticated && !bound.needsNoAuth) {
-      this.#reject(NO_AUTH);
+      this.#reject(args, NO_AUTH);
       return;
     }
     if (session.transaction !== null && !(bound.body.kind === 'local' && bound.body.runsInMulti === true)) {
-      session.answer(this.#queue(session.transaction, bound, args));
+      const refusal = this.#queue(session.transaction, bound, args);
+      if (refusal === null) session.answer(QUEUED);
+      else this.#reject(args, refusal);
       return;
     }
     const { interceptor } = session.connection;
@@ -116,8 +130,14 @@ export class RespDispatcher implements RespSink {
 
   #report(bound: BoundCommand, args: RespArgs): void {
     const session = this.#session;
-    if (isReported(bound, session))
+    this.#isListed = isReported(bound, session);
+    if (this.#isListed)
       session.reports?.received(() => describeRequest({ bound, argv: argvOf(args) }, session));
+  }
+
+  #reportRejected(name: string): void {
+    const session = this.#session;
+    if (!this.#isListed) session.reports?.received(() => describeRejected(name, session));
   }
 
   #misuseOf({ spec, isWrite, hasPatterns }: BoundCommand, args: RespArgs): string | null {
@@ -142,36 +162,37 @@ export class RespDispatcher implements RespSink {
   }
 
   /** Replies with an error, after which EXEC will fail too. */
-  #reject(reply: ByteString): void {
+  #reject(args: RespArgs, reply: ByteString): void {
     const session = this.#session;
-    if (session.transaction !== null) session.transaction.hasError = true;
+    const { transaction } = session;
+    const name = rejectedName(args.text(0));
+    if (transaction !== null) {
+      transaction.hasError = true;
+      const { rejected, queued } = transaction;
+      if (rejected.length < REJECTED_MAX) rejected.push({ name, after: queued.length });
+    }
+    this.#reportRejected(name);
     session.answer(reply);
   }
 
-  #queue(transaction: RespTransaction, bound: BoundCommand, args: RespArgs): ByteString {
+  /** Returns the error reply if the command cannot be queued. */
+  #queue(transaction: RespTransaction, bound: BoundCommand, args: RespArgs): ByteString | null {
     const session = this.#session;
     if (transaction.bytes + args.requestBytes > session.node.limits.lineBytesMax) {
-      transaction.hasError = true;
       return error(
         `ERR the transaction is over the limit of ${session.node.limits.lineBytesMax} bytes (setting lineBytesMax)`,
       );
     }
     transaction.arguments += args.argc;
-    if (transaction.arguments > ARGUMENTS_MAX) {
-      transaction.hasError = true;
-      return error(TOO_MANY_ARGUMENTS);
-    }
+    if (transaction.arguments > ARGUMENTS_MAX) return error(TOO_MANY_ARGUMENTS);
     const argv = argvOf(args);
     // Redis has no such limits, so no program expects that the other commands run without this one.
     const refusal = bound.body.kind === 'local' ? null : sizeRefusal(bound, argv, session.node.limits);
-    if (refusal !== null) {
-      transaction.hasError = true;
-      return refusal;
-    }
+    if (refusal !== null) return refusal;
     transaction.bytes += args.requestBytes;
     if (bound.hasPatterns) transaction.patternBytes += argumentBytes(args);
     transaction.add(bound, argv);
-    return QUEUED;
+    return null;
   }
 
   #runLocal(bound: BoundCommand, body: LocalCommand, argv: readonly ByteString[]): void {
@@ -189,7 +210,9 @@ export class RespDispatcher implements RespSink {
         session.handler.yieldTurn();
       }
     }
-    if (reply !== null) session.answer(reply);
+    if (reply === null) return;
+    if (reply.startsWith('-')) this.#reportRejected(bound.spec.name);
+    session.answer(reply);
   }
 
   #runData(bound: BoundCommand, args: RespArgs): void {

@@ -100,6 +100,8 @@ const QUEUED_BYTES = 200;
 
 export class RespTransaction {
   readonly queued: Queued[] = [];
+  /** The first commands that were rejected instead of queued, each with the number of queued commands before it. */
+  readonly rejected: { name: string; after: number }[] = [];
   /** Size of the queued requests. */
   bytes = 0;
   /** Of all queued commands. */

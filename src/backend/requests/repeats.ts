@@ -8,29 +8,41 @@ export interface RepeatCandidate {
   connectionNumber: number;
 }
 
-/** Returns the ID of the first attempt of each repeat. A successful reply ends a series of attempts. */
+/** The attempts of one write. A successful reply ends the series. */
+interface Series {
+  firstId: number;
+  latest: RepeatCandidate;
+}
+
+/** Returns the ID of the first attempt of each repeat. Equal writes are taken to be resent in their original order. */
 export function findRepeats<Row extends RepeatCandidate>(rows: readonly Row[]): Map<Row, number> {
-  const doubted = new Set(
-    rows.flatMap(({ request, content }) => (content && isInDoubt(request) ? content : [])),
-  );
-  const writes = rows.filter(({ content }) => content !== null && doubted.has(content));
-  const firstAttempts = new Map<string | null, Row>();
+  const queues = new Map<string | null, Series[]>();
+  for (const { request, content } of rows)
+    if (content !== null && isInDoubt(request)) queues.set(content, []);
+  const writes = rows.filter(({ content }) => queues.has(content));
   const repeats = new Map<Row, number>();
   for (const row of writes.sort((left, right) => byArrival(left.request, right.request))) {
     const { request, content } = row;
-    const first = firstAttempts.get(content);
-    if (first === undefined) {
-      if (isInDoubt(request)) firstAttempts.set(content, row);
-    } else if (!isPipelined(first, row)) {
-      repeats.set(row, first.request.id);
-      if (request.reply?.kind === 'ok' && !isInDoubt(request)) firstAttempts.delete(content);
+    const queue = queues.get(content) ?? [];
+    const [oldest] = queue;
+    if (oldest !== undefined && !isConcurrent(oldest.latest, row)) {
+      queue.shift();
+      repeats.set(row, oldest.firstId);
+      if (request.reply?.kind !== 'ok' || isInDoubt(request)) queue.push({ ...oldest, latest: row });
+    } else if (isInDoubt(request)) {
+      queue.push({ firstId: request.id, latest: row });
     }
   }
   return repeats;
 }
 
-/** Returns whether the later write arrived on the same connection while the first still waited. */
-function isPipelined({ request, connectionNumber }: RepeatCandidate, later: RepeatCandidate): boolean {
+/** Returns whether the client still waited for the earlier write when the later one arrived. */
+function isConcurrent({ request, connectionNumber }: RepeatCandidate, later: RepeatCandidate): boolean {
+  const { node, at, reply, noReply } = later.request;
   const endedAt = (request.reply ?? request.noReply)?.at ?? Number.POSITIVE_INFINITY;
-  return later.connectionNumber === connectionNumber && later.request.at <= endedAt;
+  if (later.connectionNumber === connectionNumber) return at <= endedAt;
+  if (node !== request.node) return false;
+  // Both connections were open until their node exited, or until both writes timed out.
+  if (request.reply === undefined) return noReply?.at === endedAt;
+  return reply?.kind === 'timeout' && at < endedAt && !request.reply.isAfterClose;
 }

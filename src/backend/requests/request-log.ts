@@ -208,8 +208,10 @@ export class RequestLog {
     const originals = findRepeats([...this.#rows.values()]);
     for (const row of this.#rows.values()) {
       const repeatOf = originals.get(row);
-      if (repeatOf !== undefined && repeatOf !== row.request.repeatOf)
-        this.#change(row, { ...row.request, repeatOf });
+      const { repeatOf: marked, ...request } = row.request;
+      // A mark stays when its first attempt has been dropped.
+      if (repeatOf === marked || (marked !== undefined && marked < this.#firstId)) continue;
+      this.#change(row, repeatOf === undefined ? request : { ...request, repeatOf });
     }
     this.#repeatsVersion = this.#version;
   }

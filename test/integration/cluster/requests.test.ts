@@ -37,6 +37,14 @@ test('both protocols report commands on keys, and neither passwords nor the requ
   await redis.mget('lease', 'none');
   await redis.multi().set('x\n', 'y'.repeat(100)).auth('hunter2').echo('hunter2').exec();
   await redis.flushall();
+  await redis
+    .multi()
+    .set('z', '1')
+    .hset('user', 'password', 'hunter2')
+    .exec()
+    .catch(() => {});
+  await redis.eval('return 1', 0, 'hunter2').catch(() => {});
+  await redis.call('hunter2').catch(() => {});
   const client = cluster.client();
   await client.set('color', 'blue');
   await client.get('color');
@@ -45,6 +53,7 @@ test('both protocols report commands on keys, and neither passwords nor the requ
 
   const list = await cluster.requests();
   expect(list.requests.map((each) => [each.connection, each.text, each.keys, each.outcome])).toEqual([
+    ['worker', 'auth', [], expect.stringMatching(/^ERR AUTH/)],
     ['worker', 'set lease "a b" NX', ['lease'], 'OK'],
     ['worker', 'set lease c NX', ['lease'], 'not written, reply: (nil)'],
     ['worker', 'expire lease 100', ['lease'], '1'],
@@ -52,6 +61,10 @@ test('both protocols report commands on keys, and neither passwords nor the requ
     ['worker', 'mget lease none', ['lease', 'none'], '["a b", (nil)]'],
     ['worker', `multi; set "x\\n" "${'y'.repeat(80)}…" (100 bytes); auth; echo; exec`, ['x\\n'], '[…]'],
     ['worker', 'flushall', [], 'OK'],
+    ['worker', 'hset', [], 'ERR unknown command …'],
+    ['worker', 'multi; set z 1; hset (rejected); exec', ['z'], expect.stringMatching(/^EXECABORT/)],
+    ['worker', 'eval', [], expect.stringContaining('Lua scripts are unsupported')],
+    ['worker', 'unknown', [], 'ERR unknown command …'],
     ['#2', 'set "color" = "blue"', ['color'], 'OK'],
     ['#2', 'get "color"', ['color'], '"blue"'],
     [expect.stringMatching(/^#/), 'scan', [], expect.stringContaining('"key":"color"')],

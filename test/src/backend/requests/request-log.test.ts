@@ -68,8 +68,28 @@ test('a repeat follows a write in doubt, is not pipelined with it, and may be re
   kill(1, 10);
   expect(await repeats()).toEqual([
     [13, 2],
-    [14, 2],
+    [14, 3],
+    [15, 2],
   ]);
+});
+
+test('each of several equal writes is marked once when it is resent, and no first attempt is', async () => {
+  for (const connections of [1, 2, 5]) {
+    const { mirror, report, kill } = setUp();
+    const writes = (first, fields = {}) =>
+      Array.from({ length: 5 }, (_, at) => ({
+        number: first + at,
+        connectionId: at % connections,
+        ...fields,
+      }));
+    report(1, writes(1));
+    kill(1, 10);
+    report(2, writes(11));
+    kill(2, 20);
+    report(3, [...writes(21, { reply: OK }), { number: 30, reply: OK }]);
+    const marks = (await mirror.read()).requests.map(({ repeatOf }) => repeatOf ?? 0);
+    expect(marks).toEqual([0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 1, 2, 3, 4, 5, 0]);
+  }
 });
 
 test('the list drops its oldest requests, and counts those and the ones whose reports were lost', async () => {
