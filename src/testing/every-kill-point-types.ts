@@ -1,15 +1,38 @@
 // The arguments and results of `everyKillPoint`. Only types, which are part of the published package.
-import type { KillOptions, KillPoint, TestCluster, TestClusterOptions } from './test-cluster.ts';
+import type { SweepPoint as ControlSweepPoint } from '../../engine/protocol/control/sweep.ts';
+import type { KillOptions, TestCluster, TestClusterOptions } from './test-cluster.ts';
 
 /** Runs the program under test on a new cluster, and throws if its result is wrong. */
 export type KillPointBody = (cluster: TestCluster) => unknown;
 
-/** `key` and `prefix` select the writes, as they do for `killAt`. */
+/** A kill point, a lost request or reply, or a request that is executed after a later write of its key. */
+export type SweepPoint = ControlSweepPoint;
+
+/** Identifies a run with a fault. */
+export interface OnlyRun {
+  point: SweepPoint;
+  /** The client's name, or '' for the connections without one. If absent, `nth` counts log entries, as for `killAt`. */
+  client?: string | undefined;
+  /** The number of the write among the client's selected writes. */
+  nth: number;
+  /** Makes a fault after the execution strike the write's first attempt, even if that changes no key. */
+  attempt?: 'first' | undefined;
+}
+
+/** `key` and `prefix` select the writes that name such a key. */
 export interface KillPointOptions extends Omit<KillOptions, 'nth'> {
-  /** Skips the runs with a kill after this many. Without it, a body that needs more than 100 is an error. */
+  /** The faults to try at each write. Default: the two kill points. */
+  points?: readonly SweepPoint[] | undefined;
+  /** Runs before the body on each cluster. Its writes are not struck. */
+  setup?: KillPointBody | undefined;
+  /** If false, the sweep continues after a failed run, and its error reports all of them. Default: true. */
+  bail?: boolean | undefined;
+  /** The scripts and unsupported commands on keys, such as `eval`, that do not fail the sweep. */
+  allowUnsupported?: readonly string[] | undefined;
+  /** Skips the runs with a fault after this many. Without it, a body that needs more than 100 is an error. */
   runsMax?: number | undefined;
   /** Makes only this run. The error of a failed run contains its value. */
-  only?: { point: KillPoint; nth: number } | undefined;
+  only?: OnlyRun | undefined;
   /** The time limit of the body in each run, or 0 for none. Default: the timeout of a Playwright test, or else 30 s. */
   runTimeoutMs?: number | undefined;
 }
@@ -32,11 +55,21 @@ export interface RunnerControls {
   isSkipped(): boolean;
 }
 
+/** What a run struck. */
+export interface SweepRun extends OnlyRun {
+  /** The struck command, with long keys and values abridged. */
+  text: string;
+  /** Of a late request: the write after which it was executed, or null if none followed and it was never executed. */
+  overtakenBy?: string | null;
+}
+
 export interface KillPointSummary {
-  /** The number of runs in which the kill fired and the body passed. */
+  /** The number of runs in which the fault struck its write and the body passed. */
   passed: number;
   /** The number of runs that `runsMax` left out. */
   skipped: number;
+  /** The runs that passed. */
+  runs: SweepRun[];
 }
 
 /** A file that explains a failure, or the reason why it is missing. */
@@ -45,4 +78,6 @@ export type Attachment = { name: string; contentType: string } & ({ path: string
 /** The error of a failed run. Its `cause` is the body's error, if the body failed. */
 export interface KillPointError extends Error {
   attachments: Attachment[];
+  /** With `bail: false`, the error of each failed run. */
+  failures?: KillPointError[];
 }

@@ -1,76 +1,109 @@
-// Runs a test's body once to count its writes, and then once for each write and each kill point.
+// Runs a test's body twice to plan its writes, and then once for each write and each point.
 import { KILL_POINTS } from '../../engine/protocol/control/kill-point.ts';
+import { isAfterExecution, type SweepPoint } from '../../engine/protocol/control/sweep.ts';
 import { seenWritesText } from '../backend/cluster/kill-point-text.ts';
-import type { KillOutcome } from '../backend/cluster/kill-points.ts';
 import type {
   KillPointBody,
-  KillPointOptions,
+  KillPointError,
   KillPointSummary,
-  RunnerOptions,
+  OnlyRun,
+  SweepRun,
 } from './every-kill-point-types.ts';
-import { killRequestOf, requireOptions, requirePositive } from './kill-options.ts';
-import { type PlannedKill, runBody } from './kill-point-run.ts';
+import { runWithFault, runWithoutFault } from './kill-point-run.ts';
+import { checkSweepArguments, type SweepOptions } from './sweep-options.ts';
+import { type PlannedWrite, planWrites } from './sweep-plan.ts';
+import { runTitle } from './sweep-text.ts';
 
-type Options = KillPointOptions & RunnerOptions;
-
-const OPTIONS = [
-  'key',
-  'prefix',
-  'runsMax',
-  'only',
-  'runTimeoutMs',
-  'clusterOptions',
-  'outputDir',
-  'step',
-  'controls',
-];
 /** Without `runsMax`, more runs are an error, so that a test neither skips writes nor runs for hours by default. */
 const RUNS_MAX_DEFAULT = 100;
+/** A run is repeated if its fault strikes another write, or none. */
+const TRIES_MAX = 3;
 
-export async function runEveryKillPoint(body: KillPointBody, options: Options): Promise<KillPointSummary> {
-  checkArguments(body, options);
-  const { only, runsMax = Infinity } = options;
-  const run = (title: string, kill: PlannedKill | null): Promise<KillOutcome> =>
-    inStep(title, () => runBody(body, kill, options), options);
-  const kills = only ? [only] : killsOf(await run('Run without a fault', null), options);
-  const planned = kills.slice(0, runsMax);
-  for (const kill of planned) await run(`Kill the leader at write ${kill.nth}, ${kill.point}`, kill);
-  return { passed: planned.length, skipped: kills.length - planned.length };
+interface PlannedRun {
+  only: OnlyRun;
+  /** Absent if the user has chosen the run. */
+  write?: PlannedWrite;
 }
 
-function checkArguments(body: KillPointBody, options: Options): void {
-  if (typeof body !== 'function')
-    throw new TypeError('everyKillPoint takes a function that receives the cluster, and then its options');
-  requireOptions(options, 'everyKillPoint', OPTIONS);
-  const { key, prefix, runsMax, runTimeoutMs, only = { point: 'after-commit', nth: 1 } } = options;
-  requireOptions(only, '"only"', ['point', 'nth']);
-  killRequestOf(only.point, { key, prefix, nth: only.nth });
-  requirePositive('only.nth', only.nth ?? null);
-  requirePositive('runsMax', runsMax);
-  if (runTimeoutMs !== 0) requirePositive('runTimeoutMs', runTimeoutMs);
+export async function runEveryKillPoint(
+  body: KillPointBody,
+  options: SweepOptions,
+): Promise<KillPointSummary> {
+  checkSweepArguments(body, options);
+  const { only, runsMax = Infinity, bail = true } = options;
+  const all = only ? [{ only }] : await planRuns(body, options);
+  const planned = all.slice(0, runsMax);
+  const runs: SweepRun[] = [];
+  const failures: KillPointError[] = [];
+  for (const run of planned) {
+    try {
+      runs.push(await tryRun(body, run, options));
+    } catch (error) {
+      if (bail || !isRunFailure(error)) throw error;
+      failures.push(error);
+    }
+  }
+  if (failures.length > 0) throw joinFailures(failures, planned.length);
+  return { passed: runs.length, skipped: all.length - planned.length, runs };
 }
 
-/** Throws if the run without a fault has no write, or too many. */
-function killsOf(seen: KillOutcome, { runsMax }: Options): PlannedKill[] {
-  const { count } = seen;
-  const runs = count * KILL_POINTS.length;
+/** Throws if the runs without a fault have no write, or too many. */
+async function planRuns(body: KillPointBody, options: SweepOptions): Promise<PlannedRun[]> {
+  const { points = KILL_POINTS, runsMax } = options;
+  const first = await inStep('Run without a fault', () => runWithoutFault(body, options), options);
+  const second = await inStep('Run without a fault again', () => runWithoutFault(body, options), options);
+  const writes = planWrites(first.attempts, second.attempts);
+  const count = writes.length * points.length;
   if (count === 0) {
     throw new Error(
-      `The body made no matching write, so nothing was tested. Connect the program to the cluster that the body receives, and check "key" and "prefix".${seenWritesText(seen)}`,
+      `The body made no matching write, so nothing was tested. Connect the program to the cluster that the body receives, and check "key" and "prefix". Writes of run() and of "setup" do not count.${seenWritesText(first.seen)}`,
     );
   }
-  if (runsMax === undefined && runs > RUNS_MAX_DEFAULT) {
+  if (runsMax === undefined && count > RUNS_MAX_DEFAULT) {
     throw new Error(
-      `The body's ${count} writes need ${runs} runs, and the limit is ${RUNS_MAX_DEFAULT}. Select fewer with "prefix", or set "runsMax".${seenWritesText(seen)}`,
+      `The body's ${writes.length} writes need ${count} runs, and the limit is ${RUNS_MAX_DEFAULT}. Select fewer with "prefix" or "setup", or set "runsMax".${seenWritesText(first.seen)}`,
     );
   }
-  return Array.from({ length: count }).flatMap((_, position) =>
-    KILL_POINTS.map((point) => ({ point, nth: position + 1 })),
+  return writes.flatMap((write) =>
+    points.map((point: SweepPoint) => ({ only: { point, client: write.client, nth: write.nth }, write })),
   );
 }
 
+async function tryRun(
+  body: KillPointBody,
+  { only, write }: PlannedRun,
+  options: SweepOptions,
+): Promise<SweepRun> {
+  const triesMax = only.client === undefined ? 1 : TRIES_MAX;
+  for (let tries = 1; ; tries++) {
+    const isLastTry = tries === triesMax;
+    // A write that changed a key in only one run of the plan may not do so again.
+    const awaitsChange = isLastTry
+      ? !write?.changes.includes(false)
+      : write?.changes.includes(true) !== false;
+    const run: OnlyRun = awaitsChange || !isAfterExecution(only.point) ? only : { ...only, attempt: 'first' };
+    const title = `${runTitle(run)}${tries > 1 ? ` (try ${tries})` : ''}`;
+    const struck = await inStep(title, () => runWithFault(body, { run, write, isLastTry }, options), options);
+    if (struck !== null) return struck;
+  }
+}
+
+function isRunFailure(error: unknown): error is KillPointError {
+  return error instanceof Error && 'attachments' in error;
+}
+
+function joinFailures(failures: KillPointError[], runCount: number): KillPointError {
+  const reports = failures.map(({ message, cause }, at) => {
+    const reason =
+      cause === undefined ? '' : `\nCause: ${cause instanceof Error ? cause.message : String(cause)}`;
+    return `${at + 1}) ${message}${reason}`;
+  });
+  const error = new Error([`${failures.length} of ${runCount} runs failed.`, ...reports].join('\n\n'));
+  return Object.assign(error, { attachments: failures.flatMap(({ attachments }) => attachments), failures });
+}
+
 /** Rejects if the run fails, even if the runner's step does not, as a subtest of `node:test` does not. */
-async function inStep<T>(title: string, run: () => Promise<T>, { step }: Options): Promise<T> {
+async function inStep<T>(title: string, run: () => Promise<T>, { step }: SweepOptions): Promise<T> {
   if (step === undefined) return run();
   let result: Promise<T> | undefined;
   await step(title, async () => {

@@ -42,6 +42,6 @@ function requireSelection({ client, key, prefix, nth }: ClientFaultOptions): voi
   requirePositive('nth', nth);
 }
 
-function shown(value: unknown): string {
+export function shown(value: unknown): string {
   return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }

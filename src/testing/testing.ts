@@ -15,7 +15,10 @@ export type {
   KillPointError,
   KillPointOptions,
   KillPointSummary,
+  OnlyRun,
   RunnerOptions,
+  SweepPoint,
+  SweepRun,
 } from './every-kill-point-types.ts';
 export type {
   ArmedClientFault,
@@ -39,8 +42,8 @@ export function startCluster(options: TestClusterOptions = {}): Promise<TestClus
 }
 
 /**
- * Runs the body once without a fault to count its writes, and then on a new cluster for each write and each kill point.
- * Rejects with a `KillPointError` at the first run whose body fails or whose kill does not fire.
+ * Runs the body twice without a fault to plan its writes, and then on a new cluster for each write and each point.
+ * Rejects with a `KillPointError` if the body fails, or if a write could not be struck.
  */
 export function everyKillPoint(
   body: KillPointBody,

@@ -8,6 +8,7 @@ import type {
   SeenWrites,
 } from '../../../engine/protocol/control/kill-point.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { SweepTarget } from '../../../engine/protocol/control/sweep.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { APP_KEY_PREFIX } from '../../analysis/model/fault-result.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
@@ -77,17 +78,21 @@ export class KillPoints {
     return { text, killed, outcome };
   }
 
-  /** Replaces an armed kill with one that is never due, so that the writes are counted exactly as for `nth`. */
-  countWrites(selection: WriteSelection): Promise<Pick<ArmedKill, 'outcome'>> {
-    return this.#arm({ ...selection, point: 'before-replication', nth: Infinity }, { survivesHeal: true });
+  /** Replaces an armed kill with a run of a sweep, whose outcome has the journal. Without a target, nothing is struck. */
+  armSweep(selection: WriteSelection, target: SweepTarget | null): Promise<Pick<ArmedKill, 'outcome'>> {
+    const never: KillRequest = { ...selection, point: 'before-replication', nth: Infinity };
+    return this.#arm(never, { survivesHeal: true, sweep: { target } });
   }
 
-  async #arm(request: KillRequest, options: ArmOptions): Promise<Pick<ArmedKill, 'outcome'>> {
+  async #arm(
+    request: KillRequest,
+    options: ArmOptions & Pick<KillTrigger, 'sweep'>,
+  ): Promise<Pick<ArmedKill, 'outcome'>> {
     this.disarm('another kill was armed');
     const dying = this.dyingNode();
     if (dying !== undefined) return dying.gone().then(() => this.#arm(request, options));
     const token = this.#parts.createToken();
-    const trigger = triggerOf(request, token);
+    const trigger = { ...triggerOf(request, token), sweep: options.sweep };
     const outcome = new Promise<KillOutcome>((end) => {
       this.#armed = { ...options, trigger, token, end };
     });

@@ -51,12 +51,13 @@ test('the third test finds the double purchase and leaves a replay, until the re
 }) => {
   const before = await results(project);
   expect(before.map(({ status }) => status)).toEqual(['passed', 'passed', 'failed']);
-  expect(before[2].error.message).toContain('after-commit of write 1: set "seat:1"');
+  expect(before[2].error.message).toContain('after-commit of write 1 of "ticket-shop": set seat:1');
   expect(stripVTControlCharacters(before[2].error.cause.message)).toContain('You have seat 2. Sold: 2.');
   expect(before[2].steps.map(({ title, error }) => [title, error === undefined])).toEqual([
     ['Run without a fault', true],
-    ['Kill the leader at write 1, before-replication', true],
-    ['Kill the leader at write 1, after-commit', false],
+    ['Run without a fault again', true],
+    ['Kill the leader at write 1 of "ticket-shop", before-replication', true],
+    ['Kill the leader at write 1 of "ticket-shop", after-commit', false],
   ]);
   expect(before[1].steps).toMatchObject([
     { title: 'cluster.kill()', steps: [{ title: expect.stringMatching(/^Affected n\d$/) }] },

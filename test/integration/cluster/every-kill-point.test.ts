@@ -5,6 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { everyKillPoint } from '../../../src/testing/testing.ts';
 import { program } from './harness.ts';
+import { connected, orderStatus, polledLease, rateLimiter, retrying } from './sweep-programs.ts';
+
+const ONE_NODE = { clusterOptions: { nodes: 1 } };
 
 let outputDir: string;
 
@@ -31,10 +34,19 @@ test('each selected write is tried at each point on a new cluster, up to runsMax
     },
     { prefix: 'job:', runsMax: 3, step: (title, run) => titles.push(title) && run() },
   );
-  expect(summary).toEqual({ passed: 3, skipped: 1 });
-  expect(wasKilled).toEqual([false, true, true, true]);
+  expect(summary).toEqual({
+    passed: 3,
+    skipped: 1,
+    runs: [
+      { point: 'before-replication', client: '', nth: 1, text: 'incr "job:1" by 1' },
+      { point: 'after-commit', client: '', nth: 1, text: 'incr "job:1" by 1' },
+      { point: 'before-replication', client: '', nth: 2, text: 'incr "job:2" by 1' },
+    ],
+  });
+  expect(wasKilled).toEqual([false, false, true, true, true]);
   expect(titles).toEqual([
     'Run without a fault',
+    'Run without a fault again',
     'Kill the leader at write 1, before-replication',
     'Kill the leader at write 1, after-commit',
     'Kill the leader at write 2, before-replication',
@@ -45,22 +57,85 @@ test('a failure names the point and the write, has a replay, and can be repeated
   let runs = 0;
   const blindRetry = async (cluster) => {
     runs++;
-    await cluster.run('redis incr sold').catch(async () => {
-      await cluster.heal();
-      await cluster.run('redis incr sold');
-    });
+    await retrying(cluster, 'shop')((redis) => redis.incr('sold'));
     expect(Number((await cluster.client().get('sold')).value)).toBe(1);
   };
   // As a subtest of node:test does, this step hides the failure.
-  const error = await failureOf(blindRetry, { step: (_, run) => run().catch(() => {}) });
-  expect(error.message).toMatch(/killed at the point after-commit of write 1: incr "sold" by 1\n/);
-  expect(error.message).toContain("pass { only: { point: 'after-commit', nth: 1 } }");
+  const step = (_, run) => run().catch(() => {});
+  const error = await failureOf(blindRetry, { points: ['after-commit'], step });
+  expect(error.message).toMatch(/killed at the point after-commit of write 1 of "shop": incr sold\n/);
+  expect(error.message).toContain("pass { only: { point: 'after-commit', client: 'shop', nth: 1 } }");
   expect(error.cause.actual).toBe(2);
   expect(error.message).toContain(error.attachments[0].path);
   expect(await readFile(error.attachments[0].path, 'utf8')).toContain('application/gzip');
   expect(runs).toBe(3);
   const again = await failureOf(blindRetry, { only: { point: 'after-commit', nth: 1 } });
   expect([again.cause.actual, runs]).toEqual([2, 4]);
+});
+
+test.each(['leader', 'follower'])('a kill after the commit passes over the polls at a %s', async (role) => {
+  const replies = [];
+  const body = async (cluster) => {
+    const leader = await cluster.leader();
+    const address = cluster.addressOf(role === 'leader' ? leader : (leader % 3) + 1);
+    const client = cluster.client();
+    await client.set('lease', 'other');
+    await connected(address, 'poller', async (redis) => {
+      const poll = async () => replies.push(await redis.set('lease', 'mine', 'NX').catch(() => 'unknown'));
+      await poll();
+      await poll();
+      await client.delete('lease');
+      await poll();
+    });
+    expect(String((await client.get('lease')).value)).toBe('mine');
+  };
+  await everyKillPoint(body, { outputDir, only: { point: 'after-commit', client: 'poller', nth: 1 } });
+  expect(replies).toEqual([null, null, 'unknown']);
+});
+
+test.each([
+  ['lease', polledLease, { point: 'lose-reply', client: 'bob', nth: 1 }, 'waits for its own lease'],
+  ['rate limiter', rateLimiter, { point: 'after-commit', client: 'limiter', nth: 1 }, 'never expires'],
+  ['order', orderStatus, { point: 'late-request', client: 'payments', nth: 1 }, 'went back'],
+])('a run finds the bug of the %s, and passes its correction', async (_, bodyOf, only, cause) => {
+  expect((await failureOf(bodyOf(false), { only })).cause.message).toContain(cause);
+  expect((await everyKillPoint(bodyOf(true), { outputDir, only })).runs).toMatchObject([only]);
+});
+
+test('without bail, every failing run is reported, and the writes of setup are not struck', async () => {
+  const body = async (cluster) => {
+    await connected(cluster.addresses[0], 'shop', (redis) => redis.incr('sold')).catch(() => {});
+    expect(Number((await cluster.client().get('sold')).value)).toBe(6);
+  };
+  const setup = (cluster) => cluster.client().set('sold', '5');
+  const points = ['lose-request', 'lose-reply', 'late-request'];
+  const { message, failures } = await failureOf(body, { ...ONE_NODE, setup, points, bail: false });
+  expect(message).toMatch(/^2 of 3 runs failed/);
+  expect(failures[0].message).toContain('the request of write 1 of "shop" was lost: incr sold');
+  expect(failures[1].message).toContain('never executed, because no other write changed its keys');
+});
+
+test('a run that strikes another write does not count, and is tried three times', async () => {
+  let runs = 0;
+  const body = async (cluster) => {
+    const client = cluster.client();
+    for (const key of ++runs <= 2 ? ['a', 'b'] : ['b', 'a']) await client.set(key, 'x');
+  };
+  const { message } = await failureOf(body, { ...ONE_NODE, points: ['lose-request'] });
+  expect(message).toMatch(/write 1 was not tested: set "a".*CLIENT SETNAME.*was lost: set "b"/s);
+  expect(runs).toBe(5);
+});
+
+test('a script fails the sweep unless it is allowed, and no other error does', async () => {
+  const body = async (cluster) => {
+    await connected(cluster.addresses[0], 'limiter', (redis) =>
+      redis.pipeline().eval('return 1', 0).call('nonsense').call('incr').exec(),
+    );
+    await cluster.client().set('a', 'x');
+  };
+  const options = { ...ONE_NODE, outputDir, only: { point: 'lose-reply', client: '', nth: 1 } };
+  expect((await failureOf(body, options)).message).toContain('The program sent EVAL, which');
+  expect((await everyKillPoint(body, { ...options, allowUnsupported: ['EVAL'] })).passed).toBe(1);
 });
 
 test('writes during and after a heal in the body are tried too', async () => {
@@ -79,7 +154,7 @@ test('writes during and after a heal in the body are tried too', async () => {
 
 test('a run that tested nothing does not pass', async () => {
   const write = (cluster) => cluster.client().set('a', 'x');
-  const options = { clusterOptions: { nodes: 1 } };
+  const options = ONE_NODE;
   const missed = await failureOf(write, { ...options, only: { point: 'after-commit', nth: 2 } });
   expect(missed.message).toMatch(/write 2 was not tested.*Matching writes: 1\n {2}1\. set "a" = "x"/s);
   const unmatched = await failureOf(write, { ...options, prefix: 'b' });
@@ -100,7 +175,11 @@ test.each([
   [{ prefx: 'a' }, 'not "prefx"'],
   [{ runsMax: 0 }, '"runsMax" must be an integer'],
   [{ only: { point: 'after-commit' } }, '"only.nth" must be an integer'],
-  [{ only: 'after-commit' }, '"only" takes the options { point, nth }'],
+  [{ only: 'after-commit' }, '"only" takes the options { point, client, nth, attempt }'],
+  [{ only: { point: 'lose-reply', nth: 1 } }, '"only.client" must be'],
+  [{ points: ['lost-reply'] }, 'unknown point "lost-reply"'],
+  [{ points: [] }, '"points" must be a list'],
+  [{ allowUnsupported: true }, 'a list of command names'],
   [{ key: 'a', prefix: 'a' }, 'either "key" or "prefix"'],
 ])('%j is rejected before any run', async (options, message) => {
   expect((await failureOf(() => expect.unreachable(), options)).message).toContain(message);
