@@ -4,12 +4,22 @@
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import type { ClientFaultTrigger, Strike, TriggerTokens } from '../../protocol/control/client-fault.ts';
 import type { KillTrigger } from '../../protocol/control/kill-point.ts';
-import type { ClientConnection } from './client-connection.ts';
-import type { DescribedRequest } from './request-reporter.ts';
+import type { ConnectionReports, DescribedRequest } from './request-reporter.ts';
+import type { WriteProgress } from './requester.ts';
+
+/** The members of `ClientConnection` that a fault uses. */
+interface InterceptedConnection {
+  readonly id: number;
+  readonly closed: boolean;
+  readonly reports: ConnectionReports | null;
+  progress: WriteProgress | null;
+  whenAnswered(slot: number, run: () => void): void;
+  sever(lastSlot: number): void;
+}
 
 /** A request that has not been executed yet. A transaction is one request. */
 export interface ArrivedRequest {
-  connection: ClientConnection;
+  connection: InterceptedConnection;
   /** The slot of its reply. */
   slot: number;
   description: DescribedRequest;
