@@ -6,6 +6,11 @@ export function upgradeComparisons(lesson: Lesson): Lesson {
   return convertCommands(lesson, withTextModifier);
 }
 
+/** Converts a move of the lesson's reader, because a goal can depend on the comparisons of the lesson's format. */
+export function upgradeMove({ format }: Lesson, line: string): string {
+  return format > 2 ? line : withTextModifier(line);
+}
+
 /** Returns the lesson without the modifiers that `upgradeComparisons` added. The checksums of work depend on these lines. */
 export function withoutTextModifiers(lesson: Lesson): Lesson {
   return convertCommands(lesson, withoutTextModifier);

@@ -83,6 +83,23 @@ test.each([
 });
 
 test.each([
+  [1, BY_TEXT],
+  [2, BY_TEXT],
+  [3, BY_VALUE],
+])("a reader's moves in a sandbox lesson in format %i", async (format, result) => {
+  const steps = [
+    { do: ['timeout n1', 'settle'] },
+    { goal: 'Compare.', solution: ['kill n3'], expect: 'n3 is dead' },
+  ];
+  const sandbox = await openSandbox(3, format === 1 ? 'legacy-paper' : 'paper');
+  const { host, view, execute } = sandbox;
+  await host.call('lesson:start', { text: JSON.stringify({ title: 'A', format, sandbox: 'paper', steps }) });
+  while ((await view()).lesson.stop?.prompt.kind !== 'challenge') await host.call('lesson:next', {});
+  for (const line of LINES.flatMap((each) => [each, 'settle'])) await execute(line);
+  expect(await readInSandbox(sandbox)).toBe(result);
+});
+
+test.each([
   'at $leader cas k $term x',
   'txn set a 1; cas k true false',
   'txn if a exists then get a else cas k [1] x',
