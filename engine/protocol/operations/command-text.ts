@@ -46,7 +46,9 @@ export function describeCommand(command: Command): string {
       return `persist ${quoted(command.key)}`;
     case 'cas': {
       const expected = command.expected === null ? 'absent' : shownOperand(command.expected);
-      return `cas ${quoted(command.key)} from ${expected} to ${shown(command)}`;
+      // Text that is stored as JSON if the key holds JSON is shown like the operand.
+      const kind = command.expected?.newJson === undefined ? command.kind : ValueKind.json;
+      return `cas ${quoted(command.key)} from ${expected} to ${shown({ value: command.value, kind })}`;
     }
     case 'txn': {
       const [then, otherwise] = [command.success, command.failure].map((side) => side.map(describeCommand));

@@ -32,3 +32,10 @@ test('a key with an end, and the entry that brings it about, are told in words',
   expect(describeCommand({ type: 'append', key: 'b', value: 'x' })).toBe('append "x" to "b"');
   expect(describeCommand({ type: 'advanceTime' })).toContain('remove expired keys');
 });
+
+test('a cas quotes its new value only if it always stores text', () => {
+  const expected = { value: '1', json: '1', kind: ValueKind.bytes, byValue: true } as const;
+  const cas = { type: 'cas', key: 'n', expected, value: '2', kind: ValueKind.bytes } as const;
+  expect(describeCommand(cas)).toBe('cas "n" from 1 to "2"');
+  expect(describeCommand({ ...cas, expected: { ...expected, newJson: '2' } })).toBe('cas "n" from 1 to 2');
+});
