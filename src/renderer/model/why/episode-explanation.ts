@@ -183,7 +183,8 @@ function repairWords(nodeId: NodeId, { items }: Episode, episodes: readonly Epis
     .flatMap((episode) => episode.items)
     .filter((item) => item.nodeId === nodeId && item.at >= found.at)
     .sort((left, right) => left.at - right.at)
-    .find((item) => isLogRepaired(item) || (item.source === 'process' && isDown(item)));
+    // A simulated node can restart in the instant of its exit.
+    .find((item) => isLogRepaired(item) || (item.source === 'process' && isDown(item) && item.at > found.at));
   return next !== undefined && isLogRepaired(next)
     ? ` It detected a corrupt record at startup, and its log was repaired ${spanWords(next.at - found.at)} later.`
     : ' It detected a corrupt record at startup. No repair was recorded after that start.';
