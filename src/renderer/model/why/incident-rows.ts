@@ -43,8 +43,13 @@ export function incidentRows(incident: FaultResult, view: ClusterView): Incident
     if (row.type === 'event') return isDuring(row.item.at) || isChange(row.item);
     return won.includes(row.episode) || isDuring(timeOf(row.episode)) || row.episode.items.some(isChange);
   };
-  return rowsOf(episodes, { hidden: [], search: '', unfolded: new Set() })
-    .filter(belongs)
+  const rows = rowsOf(episodes, { hidden: [], search: '', unfolded: new Set() });
+  // A failover without a known fault begins after the event that caused it.
+  const causes = rows.flatMap((row) =>
+    row.episode.kind === 'election' && belongs(row) ? row.episode.cause : [],
+  );
+  return rows
+    .filter((row) => belongs(row) || (row.type === 'episode' && causes.includes(row.episode)))
     .reverse()
     .map((row) => {
       const { episode } = row;
