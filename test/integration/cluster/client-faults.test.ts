@@ -29,7 +29,7 @@ test("ioredis doubles an INCR whose reply is lost, and Quorumlab's client does n
   await cluster.loseReply({ client: 'blind' });
   await cluster.loseReply({ client: 'safe' });
   expect(await connect('blind').incr('sold:blind')).toBe(2);
-  expect((await cluster.client({ name: 'safe' }).incr('sold:safe')).value).toBe(1);
+  expect((await cluster.client({ name: 'safe' }).incr('sold:safe')).value).toBe(1n);
   expect(await outcomes('blind')).toEqual(['committed, reply lost: 1', '2']);
   expect((await outcomes('safe')).filter((text) => !text.startsWith('redirected'))).toEqual([
     'committed, reply lost: 1',

@@ -215,7 +215,7 @@ describe('quorumlab testbed', () => {
     const sold = alice.incr('sold').finally(() => alice.close());
     expect((await ask('POST', '/clusters/1/struck', {})).body).toMatchObject({ client: 'alice' });
     expect((await ask('POST', '/clusters/1/release-requests', {})).body).toEqual({ released: 1 });
-    expect((await sold).value).toBe(2);
+    expect((await sold).value).toBe(2n);
     expect(await ask('POST', '/clusters/1/lose-reply', { nth: 0 })).toMatchObject({ status: 400 });
     const lying = await ask('POST', '/clusters/1/disk-fault', { node: 'all', name: 'sync-lies' });
     expect(lying.body).toMatchObject({ nodes: { length: 2 } });
