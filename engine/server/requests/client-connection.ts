@@ -90,6 +90,8 @@ export class ClientConnection implements GatedConnection {
   #closed = false;
   /** No more requests will be read: the client ended its side, or `endInput` was called. */
   #inputEnded = false;
+  /** Whether the client has closed its side. After QUIT, the input has ended although the client still reads. */
+  hasClientEnded = false;
   /** Bytes that still arrive are ignored. */
   #discarding = false;
   /** The protocol has asked to read nothing for now. */
@@ -397,6 +399,7 @@ export class ClientConnection implements GatedConnection {
 
   #receiveEnd(): void {
     if (!this.#discarding) this.#handler?.onEnd();
+    this.hasClientEnded = true;
     this.#inputEnded = true;
     this.#askForFlush();
   }
