@@ -19,6 +19,16 @@ export interface ClientFaultRequest extends RequestSelection {
 /** An action that has armed a fault that has not struck yet, or a strike that still holds its request. */
 export type PendingClientFault = Action & { kind: 'armClientFault' | 'clientFault' };
 
+/** Counts the holds that can apply to a client: those that are armed, or with `clientFault` those that hold a request. */
+export function holdsFor(
+  { clientFaults = [] }: { clientFaults?: readonly PendingClientFault[] | undefined },
+  name: string,
+  kind: PendingClientFault['kind'],
+): number {
+  const holds = clientFaults.filter((each) => each.kind === kind && each.fault === 'hold-request');
+  return holds.filter(({ client = name }) => client === name).length;
+}
+
 /** Returns the pending faults after a report of an action. */
 export function pendingAfter(
   pending: readonly PendingClientFault[],

@@ -1,7 +1,6 @@
 // What a step of a lesson expects of the cluster, such as `new leader within 1s` or `no election for 3s`. This is checked on the
 // ClusterView that the window draws, and on what a client sees that writes all the time.
 
-import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
@@ -9,8 +8,8 @@ import { STALL_MS_MIN } from '../../analysis/model/fault-result.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { RULES } from '../../checkers/recording/rules.ts';
 import { unitMs } from '../console/durations.ts';
-import { shownValue } from '../console/quoting.ts';
-import { normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
+import { ABOUT_CLIENT, CLIENT_EXPECTATIONS, type ClientReplies } from './client-expectations.ts';
+import { isExpectedReply, normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';
 import { SPEED_EXPECTATIONS } from './speed-expectations.ts';
 import { type Condition, STATE_EXPECTATIONS } from './state-expectations.ts';
@@ -53,7 +52,7 @@ export interface ClusterRequests {
 }
 
 /** What is known at one moment, and since the last step that did something. */
-export interface Observation {
+export interface Observation extends ClientReplies {
   view: ClusterView;
   /** Milliseconds since 1970. */
   now: number;
@@ -269,12 +268,7 @@ export const EXPECTATIONS: readonly Kind[] = [
     pattern: /^answer (.+)$/,
     label: ([, value]) => `The reply is ${value}`,
     time: AT_ONCE,
-    holds: ({ reply }, [, value = '']) =>
-      repliesIn(reply).some(({ text }) =>
-        [value, unquote(value)].some((each) =>
-          [each, escapeInvisible(each), shownValue(each)].includes(text),
-        ),
-      ),
+    holds: ({ reply }, [, value = '']) => repliesIn(reply).some(({ text }) => isExpectedReply(text, value)),
     instead: ({ reply, latestRequest }) =>
       latestRequest ?? (reply === null ? 'the step has no command' : describeReply(reply)),
   },
@@ -325,12 +319,13 @@ export const EXPECTATIONS: readonly Kind[] = [
   },
   ...SPEED_EXPECTATIONS,
   ...STATE_EXPECTATIONS,
+  ...CLIENT_EXPECTATIONS,
 ];
 
 /** Returns an error that lists all expectations when the text is not one of them. */
 export function parseExpectation(text: string): Expectation | { error: string } {
   const { words, kind, amount, unit } = partsOf(normalizeSpaces(text));
-  if (/\bn0+\b/.test(words.replace(/(^answer| stores) .*/, '')))
+  if (/\bn0+\b/.test(words.replace(/(^answer| stores| receives) .*/, '')))
     return { error: `invalid node in "${text}": nodes are numbered from n1.` };
   for (const known of EXPECTATIONS) {
     const match = known.pattern.exec(words);
@@ -375,6 +370,7 @@ function partsOf(text: string): { words: string; kind: string | undefined; amoun
     const value = (isTime ? condition : text).slice('answer'.length);
     return { words: `answer${value}`, kind: undefined, amount: 0, unit: '' };
   }
+  if (ABOUT_CLIENT.test(condition)) return { words: condition, kind, amount: Number(time?.[2]), unit };
   const words = ALARMS.reduce(
     (all, alarm) => all.replace(new RegExp(`^alarm ${alarm}`, 'i'), `alarm ${alarm}`),
     condition.replace(/^n\d+ stores |^.*/i, (start) => start.toLowerCase()),

@@ -24,6 +24,7 @@ export const STEP_FIELDS = [
   ...QUESTION_FIELDS,
   'do',
   'background',
+  'pending',
   'goal',
   ...CHALLENGE_FIELDS,
   'expect',

@@ -72,6 +72,8 @@ export interface Step {
   do: readonly string[];
   /** The positions in `do`, from 1, of the commands whose replies are awaited only after the step's other commands. */
   background?: readonly number[];
+  /** The named clients whose last command in `do` stays pending after the step. */
+  pending?: readonly string[];
   /** In format 1, the lines of the step before their conversion. */
   written?: Record<'do' | 'solution' | 'expect', readonly string[]>;
   /** As they are written: parseExpectation. */

@@ -1,7 +1,7 @@
 // Parses the file of a lesson. An error names the line, the column and what would be valid. A file with an error anywhere does
 // not run at all.
 
-import { isMap, isScalar, isSeq, type LineCounter, type Scalar, type YAMLMap } from 'yaml';
+import { isMap, isScalar, isSeq, type LineCounter, type YAMLMap } from 'yaml';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { SAFETY_RULES, SANDBOX_KINDS } from '../../../engine/protocol/control/stepping.ts';
@@ -10,8 +10,10 @@ import { LESSON_PARTS } from '../../analysis/model/lesson-view.ts';
 import { forbiddenMove, MOVE_KINDS } from '../console/allowed-moves.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
 import { type ParsedLine, parseConsoleLine } from '../console/grammar.ts';
+import { prefixesOf } from '../console/line.ts';
 import { upgradeLine } from '../legacy/console-v1.ts';
 import { upgradeLesson } from '../legacy/lesson-v1.ts';
+import { ABOUT_CLIENT } from './client-expectations.ts';
 import { parseExpectation } from './expectation.ts';
 import { forbiddenCommand } from './forbidden-commands.ts';
 import { type Challenge, LESSON_FORMAT, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
@@ -19,16 +21,8 @@ import { CHALLENGE_FIELDS, LESSON_FIELDS, QUESTION_FIELDS, STEP_FIELDS } from '.
 import { LessonError, parseYaml } from './lesson-yaml.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
 import { vacuousChecks } from './vacuous-checks.ts';
-import {
-  ambiguousAnswer,
-  commentAfter,
-  hasOpenCurlyQuote,
-  isFolded,
-  lostFirstWord,
-  nonTextAdvice,
-  splitAtComma,
-  swallowedKeys,
-} from './yaml-pitfalls.ts';
+import { ambiguousAnswer, clientCommandIn, nonTextAdvice } from './yaml-pitfalls.ts';
+import { type CheckedFile, checkCommas, checkLostText } from './yaml-text-checks.ts';
 
 export { LessonError };
 
@@ -152,6 +146,7 @@ class Reader {
     return {
       ...step,
       ...(map.has('background') && { background: this.#background(map, does.length) }),
+      ...(map.has('pending') && { pending: this.#pending(map, does) }),
       ...(happened !== null && { happened }),
       ...(challenge !== null && { challenge }),
       ...(introduce.length > 0 && { introduce }),
@@ -167,6 +162,18 @@ class Reader {
         : this.#refuse(
             place,
             '"background" must list positions in "do", from 1, except that of the last command',
+          ),
+    );
+  }
+
+  #pending(map: YAMLMap, commands: readonly string[]): string[] {
+    if (this.#isSandbox) this.#refuse(map, 'no step waits for a reply in a sandbox. Remove "pending"');
+    return this.#texts(map, 'pending').map(({ text, place }) =>
+      commands.some((line) => prefixesOf(line).clientName === text)
+        ? text
+        : this.#refuse(
+            place,
+            `"pending" must name clients that send a command in this step, but ${text} sends none`,
           ),
     );
   }
@@ -303,6 +310,8 @@ class Reader {
     if ('error' in parsed) this.#refuse(place, asWritten(parsed.error));
     if (this.#isIsolated && parsed.needsClient)
       this.#refuse(place, `"${text}" needs the lesson's own client. Remove "isolated: true"`);
+    if (this.#isSandbox && ABOUT_CLIENT.test(parsed.condition))
+      this.#refuse(place, `"${text}" does not work in a sandbox. Use "answer", "refused" or "pending"`);
     if (this.#isSandbox && parsed.needsClient)
       this.#refuse(
         place,
@@ -352,23 +361,9 @@ class Reader {
     const node = map.get(field, true) as unknown;
     if (node === undefined) return [];
     if (isSeq(node) && node.flow && (field === 'options' || field === 'hints'))
-      this.#checkCommas(node.items.filter(isScalar), field);
+      checkCommas(node.items.filter(isScalar), field, this.#file);
     const items = isSeq(node) ? node.items : [node];
     return items.map((item) => ({ text: this.#scalar(item, field), place: item as Place }));
-  }
-
-  #checkCommas(items: readonly Scalar[], field: 'options' | 'hints'): void {
-    const curly = items.find(hasOpenCurlyQuote);
-    const split = splitAtComma(items, this.#source);
-    if (curly !== undefined) {
-      const message = `an item of "${field}" opens a curly quote and does not close it, because a comma ends the item. Use straight quotes (")`;
-      if (field === 'options') this.#refuse(curly, message);
-      this.#warnAt(curly, message);
-    } else if (split !== null)
-      this.#warnAt(
-        items[0],
-        `YAML splits "${split}" at the comma, so "${field}" has ${items.length} items. Put quotes around each item`,
-      );
   }
 
   /** The same, and a text of several lines (`|`) is as many items. */
@@ -382,12 +377,14 @@ class Reader {
   }
 
   #scalar(node: unknown, field: string): string {
+    const named = field === 'do' || field === 'solution' ? clientCommandIn(node) : null;
+    if (named !== null) return `${named.name}: ${this.#scalar(named.command, field)}`;
     // An option such as null is a word, but an empty value is a mistake.
     if (!isScalar(node) || (node.value == null && !(field === 'options' && node.source))) {
       const advice = nonTextAdvice(node, this.#source);
       return this.#refuse(node as Place, `"${field}" must be text${advice === null ? '' : `. ${advice}`}`);
     }
-    this.#checkLostText(node, field);
+    checkLostText(node, field, this.#file);
     // As it is written: 1.50 stays 1.50.
     const text = String(node.source ?? node.value).trim();
     if (CONTROLS.test(text)) this.#refuse(node, `"${field}" contains a control character; remove it`);
@@ -395,29 +392,12 @@ class Reader {
     return text;
   }
 
-  #checkLostText(node: Scalar, field: string): void {
-    const isProse = !['do', 'solution', 'expect', 'show', 'rule'].includes(field);
-    const warn = (message: string): void => this.#warnAt(node, message);
-    for (const { key, offset } of swallowedKeys(node, this.#source, [...STEP_FIELDS, ...LESSON_FIELDS]))
-      this.#warnAt(
-        { range: [offset, offset, offset] },
-        `"${key}:" is part of the text of "${field}" and has no effect. If it is a key, indent it less; otherwise break the line elsewhere`,
-      );
-    const lost = isProse ? lostFirstWord(node) : null;
-    if (lost !== null)
-      this.#refuse(
-        node,
-        `YAML drops "${lost}" from "${field}". Put quotes around text that starts with ! or &`,
-      );
-    const comment = commentAfter(node, this.#source);
-    if (comment !== null && (isProse || /^#\S/.test(comment)))
-      warn(
-        `"${comment}" is a YAML comment and not part of "${field}". Put quotes around the text to keep it`,
-      );
-    if (!isProse && isFolded(node, this.#source))
-      warn(
-        `YAML joins the lines of "${field}" into one. Write "${field}: |" or a list to keep them separate`,
-      );
+  get #file(): CheckedFile {
+    return {
+      source: this.#source,
+      warnAt: (place, message) => this.#warnAt(place, message),
+      refuse: (place, message) => this.#refuse(place, message),
+    };
   }
 
   #mustKnowNames(text: string, place: Place): void {

@@ -6,7 +6,7 @@ import type { ClusterRequests, Observation, WriteReport } from './expectation.ts
 import type { Question, SavedHistory } from './lesson.ts';
 import type { NodeHistory } from './node-history.ts';
 
-interface LineReply {
+export interface LineReply {
   ok: boolean;
   code?: string;
   lines: readonly ConsoleLine[];
@@ -21,7 +21,8 @@ export interface LessonCluster extends ClusterRequests {
   wait(ms: number): Promise<void>;
   /** Resolves when the next commands can start. */
   ready?(): Promise<void>;
-  execute(line: string): Promise<LineReply>;
+  /** A named client's command that `isPending` has no time limit, and is canceled when the lesson ends. */
+  execute(line: string, isPending?: boolean): Promise<LineReply>;
   writes(): WriteReport;
   /** So many times slower than usual. Each deadline is as many times longer. */
   pace(): number;

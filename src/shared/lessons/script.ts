@@ -16,6 +16,7 @@ export type Instruction = { step: number } & (
       lines: readonly string[];
       expect: readonly string[];
       background?: Step['background'];
+      pending?: Step['pending'];
       isSetup?: true;
       history?: Step['history'];
     }
@@ -71,7 +72,7 @@ export function scriptOf({ steps }: Lesson): Script {
   const lastActive = steps.findLastIndex((each) => each.do.length + each.expect.length > 0) + 1;
   for (const [
     position,
-    { show, say, question, do: lines, background, challenge, expect, happened, introduce, history },
+    { show, say, question, do: lines, background, pending, challenge, expect, happened, introduce, history },
   ] of steps.entries()) {
     const step = position + 1;
     const isActive = lines.length + expect.length > 0;
@@ -93,7 +94,7 @@ export function scriptOf({ steps }: Lesson): Script {
     }
     if (challenge !== undefined)
       add({ step, type: 'challenge', challenge, expect, ...challengeEdit({ steps }, step) });
-    else if (isActive) add({ step, type: 'act', lines, background, expect, history });
+    else if (isActive) add({ step, type: 'act', lines, background, pending, expect, history });
     if (happened !== undefined) add({ step, type: 'happened', text: happened });
     if (introduce && happened !== undefined) add({ step, type: 'introduce', parts: introduce });
     if (challenge !== undefined) {

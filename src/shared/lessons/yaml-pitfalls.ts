@@ -1,5 +1,7 @@
 // Detects YAML that does not mean what the author of a lesson probably intended, or that is too costly to parse.
 import { isCollection, isMap, isScalar, isSeq, Lexer, Parser, type Scalar } from 'yaml';
+import { clientNamedBy } from '../console/client-name.ts';
+import { STEP_FIELDS } from './lesson-fields.ts';
 
 /** A valid lesson has four levels. */
 export const DEPTH_MAX = 32;
@@ -104,4 +106,12 @@ export function nonTextAdvice(node: unknown, source: string): string | null {
   return isMap(node)
     ? 'YAML reads the words before a colon as a key. Put quotes around text that contains a colon'
     : null;
+}
+
+/** YAML reads `- alice: get x` as a mapping. Returns its parts, unless the name is a key of a step with the wrong indentation. */
+export function clientCommandIn(node: unknown): { name: string; command: unknown } | null {
+  const [pair, ...others] = isMap(node) && !node.flow ? node.items : [];
+  if (!isScalar(pair?.key) || others.length > 0) return null;
+  const name = clientNamedBy({ text: `${pair.key.source}:`, quoted: false });
+  return name === undefined || STEP_FIELDS.includes(name) ? null : { name, command: pair.value };
 }

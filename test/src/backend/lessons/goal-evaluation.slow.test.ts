@@ -117,6 +117,9 @@ test('the generated goals have every kind of condition that can hold while time 
     'over 200 writes per second',
     'over 3 times the throughput',
     'takes at least 200ms',
+    'alice receives OK within 5s',
+    'alice fails within 5s',
+    'alice waits for 1s',
   ]);
 });
 
