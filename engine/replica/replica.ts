@@ -249,7 +249,9 @@ export class Replica {
     return new ClientPort({
       ...{ clock, log, serveHttp, limits: config.limits },
       interceptor,
-      reporter: reportsRequests ? new RequestReporter(clock, report) : undefined,
+      reporter: reportsRequests
+        ? new RequestReporter(clock, report, (index) => this.#entryTimes.commitTimeOf(index))
+        : undefined,
       serve: (connection, protocol) =>
         protocol === 'resp'
           ? this.#resp.connect(connection)

@@ -38,6 +38,7 @@ import { observedClient } from './recorder/observed-client.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { recordingDirectory } from './recorder/recording-directory.ts';
 import { TapeRing } from './recorder/recording-ring.ts';
+import { EntryTracker } from './requests/entry-tracker.ts';
 
 const NOT_PERMITTED = 'This action changes an attached cluster and requires confirmation.';
 
@@ -197,7 +198,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
     named,
     clientAt: (nodeId, name) => connectTo(attached, nodeId, name),
     sendRedis: attached.sendRedis,
-    writes: new WriteTracker(recorder, null),
+    writes: new WriteTracker(recorder, new EntryTracker(null)),
     mode: () => modeOf(info, null),
   });
   const keys = browser.handlers();

@@ -1,6 +1,7 @@
 // Indexes a tape of any length: finds the places from which it can be read, and makes an outline of the whole. Takes its
 // rows one by one and keeps none of them.
 
+import { NO_REQUESTS } from '../analysis/model/client-request.ts';
 import type { ClusterItem, ClusterView, Judgement, LessonView } from '../analysis/model/cluster-view.ts';
 import type { FindingView } from '../analysis/model/finding-view.ts';
 import {
@@ -85,6 +86,8 @@ export class TapeIndex {
     const requests = parsed?.line.clientRequests;
     this.isAtRequests = requests !== undefined;
     if (requests !== undefined) this.requests.add(requests);
+    const named = parsed?.line.namedRequest;
+    if (named !== undefined) this.requests.add({ ...NO_REQUESTS, requests: [named.request] });
     if (!this.#parser.hasHeader || this.isAtRequests) return null;
     const reader = this.#reader ?? this.#begin();
     this.isOrdered &&= this.#parser.isOne;

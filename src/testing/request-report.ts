@@ -13,7 +13,7 @@ import {
   isNotable,
   outcomeText,
   type RequestRow,
-  repeatText,
+  requestLabel,
   requestRows,
 } from '../shared/requests/request-rows.ts';
 
@@ -91,7 +91,7 @@ export function tableExcerpt([header = '', ...lines]: readonly string[]): string
 function cellsOf(row: RequestRow, startedAt: number): string[] {
   const time = `${((row.at - startedAt) / 1000).toFixed(3)} s`.padStart(9);
   if ('note' in row) return ['', '', time, `-- ${row.note}`];
-  const repeat = repeatText(row);
+  const label = requestLabel(row);
   return [
     isNotable(row) ? '!' : '',
     String(row.id),
@@ -100,6 +100,6 @@ function cellsOf(row: RequestRow, startedAt: number): string[] {
     `n${row.node}`,
     row.text,
     String(row.entry?.index ?? ''),
-    `${outcomeText(row)}${repeat && ` (${repeat})`}`,
+    `${outcomeText(row)}${label && ` (${label})`}`,
   ];
 }

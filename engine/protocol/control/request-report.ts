@@ -27,6 +27,10 @@ export interface RequestSummary {
   /** The first 16 distinct keys. */
   keys: readonly string[];
   isWrite: boolean;
+  /** The read asked for the node's own copy, which may be stale. */
+  isStale?: true;
+  /** The client is a named client of the app's console. */
+  isFromConsole?: true;
 }
 
 /** The state of a request. A later report with the same `number` replaces it. Times are by the node's wall clock. */
@@ -42,6 +46,10 @@ export interface RequestReport extends RequestSummary {
   entry?: { index: number; term: number };
   /** Set when the node has applied the entry. `resultIndex` is an earlier entry's if the write repeats that one. */
   applied?: { resultIndex: number; isUnchanged: boolean };
+  /** The last entry that the node had applied when it served the read. */
+  read?: { index: number; term: number };
+  /** When the node learned that the applied or read entry was committed. Absent if that was before its start. */
+  committedAt?: number;
   /** `isAfterClose`: the client had closed its side of the connection, so it may not have read the reply. */
   reply?: ReplySummary & { at: number; isAfterClose?: true };
   /** The time at which the connection closed without the reply. */

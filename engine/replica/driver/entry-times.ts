@@ -200,6 +200,13 @@ export class EntryTimes {
     }
   }
 
+  /** Returns the wall-clock time at which this node learned of the entry's commit, if it is known. */
+  commitTimeOf(index: number): number | undefined {
+    this.#committed.note(this.#raft.log.commitIndex, this.#clock.now());
+    const time = this.#committed.timeOf(index);
+    return typeof time === 'number' ? this.#wallTime()(time) : undefined;
+  }
+
   lifeOf(index: number): EntryLife {
     const wallTime = this.#wallTime();
     return this.#steps((series) => {

@@ -24,6 +24,7 @@ export function describeRequest(request: WriteRequest | JsonRead, clientName = '
     text: reportedText(text),
     keys: reportedKeys(keys),
     isWrite: request.type === 'write',
+    ...(request.type !== 'write' && request.consistency === 'stale' && { isStale: true }),
     clientName,
     ...(request.type === 'write' && { fingerprint: writeFingerprint(request) }),
     summarizeReply: (reply) => summarizeReply(fieldsOf(reply, start)),

@@ -33,7 +33,9 @@ export function executedCommands(request: Queued, { transaction }: RespSession):
   return (transaction?.queued ?? [request]).filter(({ bound }) => bound.body.kind !== 'local');
 }
 
-export function describeRequest(request: Queued, { transaction, name }: RespSession): DescribedRequest {
+export function describeRequest(request: Queued, session: RespSession): DescribedRequest {
+  const { transaction, name, readsLocally, node } = session;
+  const isStale = readsLocally && !node.isLeader && request.bound.body.kind === 'read';
   const commands = transaction?.queued ?? [request];
   const onKeys = commands.filter(({ bound }) => isOnKeys(bound));
   const texts = commands.slice(0, PARTS_MAX).map(commandText);
@@ -46,6 +48,7 @@ export function describeRequest(request: Queued, { transaction, name }: RespSess
     text: reportedText((transaction === null ? texts : ['multi', ...texts, 'exec']).join('; ')),
     keys: reportedKeys(onKeys.flatMap(keysOf)),
     isWrite,
+    ...(isStale && { isStale }),
     clientName: reportedName(name),
     ...(isWrite && { fingerprint: fingerprintOf(content) }),
     summarizeReply: onKeys.length === commands.length ? summarizeReply : summarizeWithoutElements,

@@ -15,7 +15,7 @@ interface PostponedRead {
 
 export interface ReadServerOptions {
   keyspace: Keyspace;
-  raft: Pick<Raft, 'hasDiverged'>;
+  raft: Pick<Raft, 'hasDiverged' | 'lastApplied' | 'log'>;
   counters: ClientCounters;
   replyBytesPerTurnMax: number;
   /** Milliseconds, monotonic. */
@@ -61,8 +61,9 @@ export class ReadServer {
       client.fail(slot, 'notLeader', context);
       return;
     }
-    const { counters, keyspace, now } = this.#options;
+    const { counters, keyspace, raft, now } = this.#options;
     counters.readsTotal++;
+    client.reports?.update(slot, { read: lastAppliedEntry(raft) });
     const startedAt = now();
     const reply = serve(keyspace, client, context);
     client.reply(slot, reply);
@@ -129,4 +130,11 @@ export class ReadServer {
   expire(): void {
     for (const client of this.#postponed.keys()) if (client.closed) this.#postponed.delete(client);
   }
+}
+
+function lastAppliedEntry({ log, lastApplied: index }: ReadServerOptions['raft']): {
+  index: number;
+  term: number;
+} {
+  return { index, term: log.entryAt(index)?.term ?? log.lastIncludedTerm };
 }

@@ -21,6 +21,8 @@ export interface DescribedRequest extends RequestSummary, Pick<RequestReport, 'c
 
 export class RequestReporter {
   readonly clock: Clock;
+  /** Returns the wall-clock time at which the node learned of an entry's commit, if it is known. */
+  readonly commitTimeOf: (index: number) => number | undefined;
   readonly #send: (event: RequestsEvent) => void;
   readonly #changed = new Set<RequestReport>();
   #total = 0;
@@ -29,8 +31,13 @@ export class RequestReporter {
   #allowance = BURST_MAX;
   #allowanceAt: number;
 
-  constructor(clock: Clock, send: (event: RequestsEvent) => void) {
+  constructor(
+    clock: Clock,
+    send: (event: RequestsEvent) => void,
+    commitTimeOf: RequestReporter['commitTimeOf'],
+  ) {
     this.clock = clock;
+    this.commitTimeOf = commitTimeOf;
     this.#send = send;
     this.#allowanceAt = clock.now();
   }
@@ -79,7 +86,8 @@ interface OpenRequest {
 interface ReportedConnection {
   readonly id: number;
   readonly closed: boolean;
-  readonly inputEnded: boolean;
+  readonly hasClientEnded: boolean;
+  readonly isFromApp: boolean;
 }
 
 /** The reported requests of one connection that have no reply yet. */
@@ -104,7 +112,8 @@ export class ConnectionReports {
     if (number === null) return;
     const { summarizeReply, ...content } = describe();
     const at = this.#reporter.clock.wallTime();
-    const report = { ...content, number, at, connectionId: this.#connection.id };
+    const report: RequestReport = { ...content, number, at, connectionId: this.#connection.id };
+    if (this.#connection.isFromApp) report.isFromConsole = true;
     this.#expected = { report, summarizeReply };
     this.#reporter.update(report, {});
   }
@@ -114,9 +123,12 @@ export class ConnectionReports {
     this.#expected = null;
   }
 
-  update(slot: number, changes: Pick<RequestReport, 'entry' | 'applied'>): void {
-    const request = this.#open.get(slot);
-    if (request !== undefined) this.#reporter.update(request.report, changes);
+  update(slot: number, changes: Pick<RequestReport, 'entry' | 'applied' | 'read'>): void {
+    const report = this.#open.get(slot)?.report;
+    if (report === undefined) return;
+    const committed = changes.applied === undefined ? changes.read : report.entry;
+    const committedAt = committed && this.#reporter.commitTimeOf(committed.index);
+    this.#reporter.update(report, { ...changes, ...(committedAt !== undefined && { committedAt }) });
   }
 
   /** Marks the request that has arrived last. Its slot need not be reserved yet. */
@@ -172,7 +184,7 @@ export class ConnectionReports {
   #reportReplies(): void {
     const sent = {
       at: this.#reporter.clock.wallTime(),
-      ...(this.#connection.inputEnded && { isAfterClose: true as const }),
+      ...(this.#connection.hasClientEnded && { isAfterClose: true as const }),
     };
     for (const [first, oldest] of this.#open) {
       const { report, heldReply } = oldest;

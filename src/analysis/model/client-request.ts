@@ -1,4 +1,4 @@
-// The requests of clients other than the app, as the nodes reported them. Times are Unix times in milliseconds.
+// The requests of other programs and of the console's named clients, as the nodes reported them. Times are Unix times in milliseconds.
 // This is a stored format and part of `quorumlab/testing`. Add only optional fields, and check them in `request-lines.ts`.
 
 import type {
@@ -17,10 +17,14 @@ export interface ClientRequest extends RequestSummary {
   at: number;
   /** The node that received the request. */
   node: number;
-  /** The Redis client name, or else a number such as `#2` that identifies the connection. */
+  /** The client's name, or else a number such as `#2` that identifies the connection. */
   connection: string;
   /** The write's log entry. `replaced`: it can no longer commit. `fate` is absent until a node reports either. */
   entry?: { index: number; term: number; fate?: 'committed' | 'replaced' };
+  /** The last entry that the node had applied when it served the read. */
+  read?: { index: number; term: number };
+  /** The earliest reported time at which a node knew that `entry`, or the entry of `read`, was committed. */
+  committedAt?: number;
   /** The entry was applied and changed no key. */
   isUnchanged?: true;
   /** The client's session had applied this write as an earlier entry, so the node only repeated that result. */

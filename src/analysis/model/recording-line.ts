@@ -5,7 +5,7 @@ import type { MessagesEvent, NodeEvent, NodeStatus } from '../../../engine/proto
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { RecordedMessage } from '../../../engine/protocol/control/recorded-message.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { RequestList } from './client-request.ts';
+import type { ClientRequest, RequestList } from './client-request.ts';
 import type { ClusterItem, ClusterView } from './cluster-view.ts';
 import type { LogRun } from './log-runs.ts';
 
@@ -196,6 +196,8 @@ export interface TapeLine extends NodeState {
   stalledMs?: number;
   /** A part of the requests of other programs. */
   clientRequests?: RequestList;
+  /** A request of a named client of the console, without its values. */
+  namedRequest?: { request: ClientRequest };
 }
 
 /** Two levels deep: whole members of NodeStatus, or members of those that are objects. */
@@ -222,6 +224,7 @@ const PLAIN_ITEMS = Object.entries({
   outages: 'outages',
   dataLoss: 'dataLoss',
   typedWrite: 'write',
+  namedRequest: 'request',
   lesson: 'lesson',
   judgement: 'judgement',
   step: 'step',

@@ -2,7 +2,7 @@
 
 import { isRecord } from '../model/message-body.ts';
 import { quoted } from './recording-error.ts';
-import { isRequestList } from './request-lines.ts';
+import { isClientRequest, isRequestList } from './request-lines.ts';
 import type { Fields } from './row-object.ts';
 import { asName } from './spellings.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
@@ -118,6 +118,7 @@ const READERS = Object.entries<(value: unknown) => unknown>({
   start: readStart,
   wait: readWait,
   typedWrite: readTypedWrite,
+  namedRequest: (value) => (isRecord(value) && isClientRequest(value.request) ? value : undefined),
   clientRequests: (value) => (isRequestList(value) ? value : undefined),
   clusterAction: readAction,
   fields: readFields,

@@ -1,6 +1,7 @@
 // Writes and reads the lines of a recording that hold other programs' requests. They follow all other lines.
 import { CLIENT_FAULTS } from '../../../engine/protocol/control/client-fault.ts';
 import {
+  byArrival,
   type ClientRequest,
   REQUESTS_MAX,
   type ReportGap,
@@ -11,7 +12,7 @@ import { integer, listOf, oneOf, shape, text, time } from './shapes.ts';
 
 const LINE_REQUESTS_MAX = 500;
 
-/** Returns the lines for the requests that arrived in a range. `recording` is a text that begins with the header. */
+/** Returns the lines for the requests of other programs that arrived in a range. `recording` is a text that begins with the header. */
 export function* requestLines(
   list: RequestList,
   { from, to }: { from: number; to: number },
@@ -19,7 +20,7 @@ export function* requestLines(
 ): Generator<string> {
   const { startedAt }: TapeHeader = JSON.parse(recording.slice(0, recording.indexOf('\n')));
   const isInRange = ({ at }: { at: number }): boolean => from <= at && at <= to;
-  const requests = list.requests.filter(isInRange);
+  const requests = list.requests.filter((each) => isInRange(each) && !each.isFromConsole);
   for (let first = 0; first < requests.length; first += LINE_REQUESTS_MAX) {
     const part: RequestList = {
       requests: requests.slice(first, first + LINE_REQUESTS_MAX),
@@ -37,7 +38,7 @@ const fault = shape({
   releasedAt: oneOf(time, undefined),
   lostReply: oneOf(shape({ kind: replyKind, text }), undefined),
 });
-const request = shape({
+export const isClientRequest = shape({
   id: integer,
   at: time,
   node: integer,
@@ -50,6 +51,10 @@ const request = shape({
     shape({ index: integer, term: integer, fate: oneOf('committed', 'replaced', undefined) }),
     undefined,
   ),
+  isStale: flag,
+  isFromConsole: flag,
+  read: oneOf(shape({ index: integer, term: integer }), undefined),
+  committedAt: oneOf(time, undefined),
   isUnchanged: flag,
   appliedAs: oneOf(integer, undefined),
   reply: oneOf(shape({ at: time, kind: replyKind, text, isAfterClose: flag }), undefined),
@@ -59,7 +64,7 @@ const request = shape({
 });
 
 export const isRequestList = shape({
-  requests: listOf(request),
+  requests: listOf(isClientRequest),
   dropped: integer,
   gaps: listOf(shape({ at: time, node: integer, reason: text })),
 });
@@ -83,6 +88,10 @@ export class RecordedRequests {
 
   list(): RequestList {
     const dropped = this.#droppedAtSave + this.#skipped;
-    return { requests: [...this.#requests.values()], dropped, gaps: [...this.#gaps.values()] };
+    return {
+      requests: [...this.#requests.values()].sort(byArrival),
+      dropped,
+      gaps: [...this.#gaps.values()],
+    };
   }
 }

@@ -18,7 +18,7 @@ import {
 } from '../model/recording-line.ts';
 import { withoutValue } from '../model/typed-write.ts';
 import { sameJson } from '../reducer/reduce.ts';
-import { withoutLessonReplies, withoutReplies } from './private-replies.ts';
+import { withoutLessonReplies, withoutReplies, withoutValues } from './private-replies.ts';
 
 const LIVES: Record<ProcessState, Life> = {
   starting: 'starting',
@@ -97,6 +97,10 @@ export class TapeWriter {
         return { ...this.#about(item.nodeId, at), action: item.text, notable: item.isNotable };
       case 'typedWrite':
         return Object.assign(this.#about(null, at), { typedWrite: { write: withoutValue(item.write) } });
+      case 'namedRequest':
+        return Object.assign(this.#about(null, at), {
+          namedRequest: { request: withoutValues(item.request) },
+        });
       case 'lesson':
         return Object.assign(this.#about(null, at), {
           lesson: { lesson: item.lesson && withoutLessonReplies(item.lesson) },

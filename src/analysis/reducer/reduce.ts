@@ -97,6 +97,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     ...(draft.outages !== undefined && { outages: draft.outages }),
     ...(draft.dataLoss !== undefined && { dataLoss: draft.dataLoss }),
     ...(draft.writes !== undefined && { writes: draft.writes }),
+    ...(draft.namedRequests !== undefined && { namedRequests: draft.namedRequests }),
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
     ...(draft.step !== undefined && { step: draft.step }),
     ...(draft.cuts !== undefined && { cuts: draft.cuts }),
@@ -115,6 +116,7 @@ interface Draft extends Omit<ClusterView, 'nodes' | 'samples' | 'feed'> {
   feed: BoundedList<FeedItem>;
 }
 
+/** The items without a case are not part of the view. */
 function applyItem(draft: Draft, item: ClusterItem): void {
   switch (item.type) {
     case 'process':
@@ -155,6 +157,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'typedWrite':
       draft.writes = withWrite(draft.writes ?? [], item.write);
       break;
+    case 'namedRequest':
+      applyNamedRequest(draft, item.request.at);
+      break;
     case 'lesson':
       draft.lesson = item.lesson;
       break;
@@ -166,12 +171,6 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     case 'cuts':
       draft.cuts = item.cuts;
-      break;
-    case 'view':
-    case 'call':
-    case 'watch':
-    case 'firstRequest':
-    case 'operations':
       break;
     case 'memberChange':
       applyMemberChange(draft, item.change);
@@ -198,6 +197,11 @@ function applyAction(draft: Draft, action: Action): void {
   if (action.outcome === 'running')
     feed(draft, { at: action.at, source: 'action', nodeId: onlyNodeOf(action), action });
   else if (begun?.source === 'action') draft.feed.replace(position, { ...begun, action });
+}
+
+function applyNamedRequest(draft: Draft, at: number): void {
+  const { firstAt = at, lastAt = at } = draft.namedRequests ?? {};
+  draft.namedRequests = { firstAt: Math.min(firstAt, at), lastAt: Math.max(lastAt, at) };
 }
 
 function applyDeparture(draft: Draft, nodeId: NodeId): void {
@@ -227,6 +231,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.outages = undefined;
   draft.dataLoss = undefined;
   draft.writes = undefined;
+  draft.namedRequests = undefined;
   draft.lesson = null;
   draft.judgement = undefined;
   draft.samples.clear();

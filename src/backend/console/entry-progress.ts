@@ -5,15 +5,6 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import { termAt } from '../../analysis/incident/commit-mark.ts';
 import type { AcceptedAttempt } from '../../analysis/model/typed-write.ts';
 
-export function fateIn(
-  status: NodeStatus,
-  { index, term }: Pick<AcceptedAttempt, 'index' | 'term'>,
-): AcceptedAttempt['fate'] {
-  const committedTerm = index <= status.raft.commitIndex ? termAt(status, index) : undefined;
-  if (!committedTerm) return undefined;
-  return committedTerm === term ? 'committed' : 'replaced';
-}
-
 /** Returns whether the status is that of a later leader whose log ends before a committed entry. */
 export function isLostIn({ nodeId, raft }: NodeStatus, attempt: AcceptedAttempt): boolean {
   const { index, term, fate, lives, missingOn = [] } = attempt;

@@ -19,8 +19,8 @@ import {
 } from '../../analysis/model/typed-write.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import type { Supervisor } from '../cluster/supervisor.ts';
-import { contentsOf, fateIn, isLostIn, mayWrite, mergeLife, progressKey } from './entry-progress.ts';
+import type { EntryFate, EntryTracker } from '../requests/entry-tracker.ts';
+import { contentsOf, isLostIn, mayWrite, mergeLife, progressKey } from './entry-progress.ts';
 
 /** How long a commit waits for the nodes' times, so that it is not drawn without them first. */
 const TIMES_WAIT_MS_MAX = 500;
@@ -55,6 +55,8 @@ interface Tracked {
   contents?: string;
   /** The `progressKey` at the last read of the times, by node and entry. */
   progress: Map<string, string>;
+  /** Ends the following of each attempt's entry. */
+  unfollow: (() => void)[];
   /** Called when an attempt is recorded as committed. */
   onCommit?: () => void;
   /** The attempt that waits for its reply. */
@@ -67,27 +69,27 @@ export class WriteTracker {
   /** Receives the first key of each write that has taken effect, or whose outcome is unknown. */
   onWritten?: (key: string | Uint8Array) => void;
   readonly #recorder: Recorder;
-  readonly #nodes: Pick<Supervisor, 'readEntries'> | null;
-  #tracked: readonly Tracked[] = [];
+  readonly #entries: EntryTracker;
+  readonly #tracked: Tracked[] = [];
   #lastId = 0;
 
-  /** `nodes` is null if the nodes report no entries. */
-  constructor(recorder: Recorder, nodes: Pick<Supervisor, 'readEntries'> | null) {
+  constructor(recorder: Recorder, entries: EntryTracker) {
     this.#recorder = recorder;
-    this.#nodes = nodes;
+    this.#entries = entries;
   }
 
   begin(label: WriteLabel, key?: string | Uint8Array): PendingWrite {
     const id = ++this.#lastId;
     const write: TypedWrite = { ...label, id, sentAt: wallClockMs(), attempts: [], outcome: null };
-    if (this.#nodes === null) write.isUntraced = true;
-    const tracked: Tracked = { write, key, progress: new Map() };
+    if (!this.#entries.canRead) write.isUntraced = true;
+    const tracked: Tracked = { write, key, progress: new Map(), unfollow: [] };
     const commit = new Promise<void>((resolve) => {
       tracked.onCommit = resolve;
     });
     const awaitCommit = (): Promise<unknown> =>
       Promise.race([commit, sleep(TIMES_WAIT_MS_MAX, { ref: false })]);
-    this.#tracked = [...this.#tracked, tracked].slice(-TYPED_WRITES_MAX);
+    this.#tracked.push(tracked);
+    this.#keepLast(TYPED_WRITES_MAX);
     this.#recorder.add({ type: 'typedWrite', write });
     const noteKey = (written: typeof key): void => {
       // A write to the previous cluster can end after a reset.
@@ -155,20 +157,6 @@ export class WriteTracker {
     }
   }
 
-  takeStatus(status: NodeStatus): void {
-    for (const tracked of this.#tracked) {
-      for (const attempt of tracked.write.attempts) {
-        if (attempt.type !== 'accepted') continue;
-        if (isLostIn(status, attempt)) this.#updateEntry(tracked, attempt, () => ({ isLost: true }));
-        const key = `${status.nodeId} ${attempt.index} ${attempt.term}`;
-        const progress = progressKey(status, attempt.index);
-        if (tracked.progress.get(key) === progress) continue;
-        tracked.progress.set(key, progress);
-        void this.#takeProgress(tracked, attempt, status);
-      }
-    }
-  }
-
   /** Marks the attempt at which a leader has killed itself, if it belongs to a typed write. */
   takeKillPoint({ point, index, term }: KillPointReport): void {
     for (const tracked of this.#tracked) {
@@ -180,13 +168,31 @@ export class WriteTracker {
 
   /** Call this when a new cluster begins. */
   clear(): void {
-    this.#tracked = [];
+    this.#keepLast(0);
   }
 
-  async #takeProgress(tracked: Tracked, attempt: AcceptedAttempt, status: NodeStatus): Promise<void> {
+  #keepLast(count: number): void {
+    const dropped = this.#tracked.splice(0, this.#tracked.length - count);
+    for (const unfollow of dropped.flatMap((each) => each.unfollow)) unfollow();
+  }
+
+  #takeStatus(tracked: Tracked, attempt: AcceptedAttempt, status: NodeStatus, fate: EntryFate): void {
+    if (isLostIn(status, attempt)) this.#updateEntry(tracked, attempt, () => ({ isLost: true }));
+    const key = `${status.nodeId} ${attempt.index} ${attempt.term}`;
+    const progress = `${progressKey(status, attempt.index)} ${fate}`;
+    if (tracked.progress.get(key) === progress) return;
+    tracked.progress.set(key, progress);
+    void this.#takeProgress(tracked, attempt, status, fate);
+  }
+
+  async #takeProgress(
+    tracked: Tracked,
+    attempt: AcceptedAttempt,
+    status: NodeStatus,
+    byPosition: EntryFate,
+  ): Promise<void> {
     const { nodeId, raft } = status;
     const isHeld = await this.#readEntry(tracked, attempt, nodeId);
-    const byPosition = fateIn(status, attempt);
     const fate = byPosition === 'committed' && isHeld === false ? 'replaced' : byPosition;
     if (fate === 'committed' && attempt.forwarder?.nodeId === nodeId)
       this.#updateEntry(tracked, attempt, (known) => ({
@@ -247,7 +253,7 @@ export class WriteTracker {
 
   /** Records whether the node holds the write, and its times. Resolves to null if the read does not show that. */
   async #readEntry(tracked: Tracked, attempt: AcceptedAttempt, nodeId: NodeId): Promise<boolean | null> {
-    const read = await this.#nodes?.readEntries(nodeId, attempt.index, 1).catch(() => null);
+    const read = await this.#entries.read(nodeId, attempt.index);
     if (!read || attempt.index < read.firstIndex) return null;
     const entry = read.entries.find(({ term }) => term === attempt.term);
     if (entry && mayWrite(entry, tracked.key)) tracked.contents ??= contentsOf(entry);
@@ -274,6 +280,12 @@ export class WriteTracker {
     const isSame = (each: WriteAttempt): each is AcceptedAttempt =>
       each.type === 'accepted' && each.index === attempt.index && each.term === attempt.term;
     const { attempts } = tracked.write;
+    if (!attempts.some(isSame) && this.#tracked.includes(tracked)) {
+      const unfollow = this.#entries.follow(attempt, (fate, status) =>
+        this.#takeStatus(tracked, tracked.write.attempts.find(isSame) ?? attempt, status, fate),
+      );
+      tracked.unfollow.push(unfollow);
+    }
     const all = attempts.some(isSame) ? attempts : [...attempts, attempt];
     const changed = all.map((each) => (isSame(each) ? { ...each, ...change(each) } : each));
     this.#update(tracked, { attempts: changed.sort((a, b) => a.at - b.at) });

@@ -19,6 +19,7 @@ import { LiveJudge } from '../recorder/live-checker.ts';
 import { pictureListener } from '../recorder/node-listener.ts';
 import { Recorder } from '../recorder/recorder.ts';
 import { TapeRing } from '../recorder/recording-ring.ts';
+import { EntryTracker } from '../requests/entry-tracker.ts';
 import { RequestLog } from '../requests/request-log.ts';
 import type { PanelHostOptions } from './options.ts';
 import type { BackendPlatform } from './platform.ts';
@@ -101,16 +102,16 @@ export function createObserverParts(
   events.on('truncated', (lastIndex) => faults.report({ type: 'truncated', lastIndex }));
   recorder.reviewer = faults;
   const hasEntries = profile.unsupported.entries === undefined;
-  const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
+  const entries = new EntryTracker(hasEntries ? supervisor : null);
+  events.on('status', (status) => entries.takeStatus(status));
+  const writes = options.sandbox ? undefined : new WriteTracker(recorder, entries);
   events.on('events', (reported) => judge.acknowledged.takeEvents(reported));
   events.on('events', (reported) => writes?.takeEvents(reported));
-  events.on('status', (status) => writes?.takeStatus(status));
   events.on('process', ({ state, exit }) => {
     if (state === 'crashed' && exit?.killPoint) writes?.takeKillPoint(exit.killPoint);
   });
-  const requests = new RequestLog(() => recorder.add({ type: 'firstRequest' }));
+  const requests = new RequestLog(entries, (item) => recorder.add(item));
   events.on('events', (reported) => requests.takeEvents(reported));
-  events.on('status', (status) => requests.takeStatus(status));
   events.on('process', (process) => requests.takeProcess(process));
   const stored = losses.read();
   if (stored?.clusterId === folder.clusterId) faults.step({ type: 'restored', ...stored });

@@ -1,6 +1,7 @@
 // Checks whether the operations of the panel's own clients are linearizable (Herlihy and Wing 1990). Every reply names the log
 // index at which it was served, so the order of all operations is known and need not be searched for. An operation must not
 // come before another one that had ended when it began, and a read must see the last write before it.
+import type { OrderWitness } from '../../analysis/model/cluster-view.ts';
 import { firstWhere } from '../../analysis/model/first-where.ts';
 
 /** An operation that was answered. */
@@ -26,6 +27,7 @@ export interface BrokenOrder {
   /** From the beginning of the earlier one to the end of the later one. */
   from: number;
   to: number;
+  witnesses: readonly OrderWitness[];
 }
 
 /** Keys whose last write is remembered. */
@@ -111,5 +113,11 @@ function brokenOrder(earlier: AnsweredOperation, later: AnsweredOperation, what:
   const name = later.key === null ? '' : ` ${later.key.name}`;
   const ms = (later.startedAt - earlier.at).toFixed(1);
   const message = `${later.what}${name} ${what}: ${earlier.what} completed ${ms} ms before this operation started`;
-  return { message, from: earlier.startedAt, to: later.at };
+  const witnesses = [earlier, later].map(({ isWrite, index, startedAt, at }) => ({
+    isWrite,
+    index,
+    from: startedAt,
+    to: at,
+  }));
+  return { message, from: earlier.startedAt, to: later.at, witnesses };
 }

@@ -31,6 +31,7 @@ export class LiveJudge {
   readonly #operations = new SlowOperations();
   #nodes = new NodeJudges();
   #broken: Judgement['broken'] = null;
+  #witnesses: Judgement['witnesses'];
   #findings: { rule: string; message: string }[] = [];
   /** Null outside a sandbox. */
   readonly #staleReads: StaleReads | null;
@@ -112,6 +113,7 @@ export class LiveJudge {
     this.#operations.take();
     this.#nodes = new NodeJudges();
     this.#broken = null;
+    this.#witnesses = undefined;
     this.#findings = [];
     this.#staleReads?.forget();
   }
@@ -121,7 +123,11 @@ export class LiveJudge {
     if (this.#timer === null) return;
     clearTimeout(this.#timer);
     this.#timer = null;
-    const judgement = { operations: this.#clients.operations, broken: this.#broken };
+    const judgement = {
+      operations: this.#clients.operations,
+      broken: this.#broken,
+      ...(this.#witnesses && { witnesses: this.#witnesses }),
+    };
     this.#tell({ type: 'judgement', judgement });
     const operations = this.#operations.take();
     if (operations.length > 0) this.#tell({ type: 'operations', operations });
@@ -133,7 +139,11 @@ export class LiveJudge {
 
   #answered(operation: AnsweredOperation, { nodeId, node, term }: Receipt, keys: readonly string[]): void {
     const found = this.#clients.judge(operation);
-    if (found !== null && this.#staleReads === null) this.#found({ rule: 'linearizable', ...found });
+    if (found !== null && this.#staleReads === null) {
+      const { witnesses, ...broken } = found;
+      this.#witnesses ??= witnesses;
+      this.#found({ rule: 'linearizable', ...broken });
+    }
     if (term === null) return;
     const { index, at, key, isWrite } = operation;
     this.#writes?.step({

@@ -1,19 +1,19 @@
-// Joins the nodes' reports of other programs' requests with the fate of their entries and the exits of the nodes. It keeps
-// them only in memory, so no recording has them unless `requestLines` adds them.
+// Joins the nodes' reports of requests with the fate of their entries and the exits of the nodes. Those of the console's
+// named clients are recorded. Those of other programs stay in memory, unless `requestLines` adds them to a recording.
 
-import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { RequestReport, RequestsEvent } from '../../../engine/protocol/control/request-report.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { termAt } from '../../analysis/incident/commit-mark.ts';
 import {
   type ClientRequest,
   REQUESTS_MAX,
   type ReportGap,
   type RequestChanges,
 } from '../../analysis/model/client-request.ts';
+import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { type ExitCause, exitCause } from '../../analysis/model/exit-cause.ts';
-import { fateIn } from '../console/entry-progress.ts';
+import type { EntryPosition, EntryTracker } from './entry-tracker.ts';
 import { findRepeats, type RepeatCandidate } from './repeats.ts';
 
 const GAPS_MAX = 1000;
@@ -42,16 +42,20 @@ interface Row extends RepeatCandidate {
   version: number;
   reporter: Reporter;
   number: number;
+  /** Ends the following of the request's entry. Set when that begins. */
+  unfollow?: () => void;
 }
 
 export class RequestLog {
-  readonly #onFirst: () => void;
+  readonly #entries: EntryTracker;
+  readonly #record: (item: ClusterItem) => void;
   readonly #requestsMax: number;
   readonly #reporters = new Map<NodeId, Reporter>();
   /** By ID, in ascending order. */
   readonly #rows = new Map<number, Row>();
-  /** The rows whose entry has no fate yet. */
-  readonly #unsettled = new Set<Row>();
+  /** The changed rows of named clients that are not recorded yet. */
+  readonly #unrecorded = new Set<Row>();
+  #isEmpty = true;
   #gaps: readonly ReportGap[] = [];
   #total = 0;
   #firstId = 1;
@@ -60,32 +64,22 @@ export class RequestLog {
   #version = 0;
   #repeatsVersion = 0;
 
-  /** `onFirst` is called when the log stops being empty. */
-  constructor(onFirst: () => void, requestsMax = REQUESTS_MAX) {
-    this.#onFirst = onFirst;
+  constructor(entries: EntryTracker, record: (item: ClusterItem) => void, requestsMax = REQUESTS_MAX) {
+    this.#entries = entries;
+    this.#record = record;
     this.#requestsMax = requestsMax;
   }
 
+  /** Whether no other program has sent a request. */
   get isEmpty(): boolean {
-    return this.#rows.size === 0;
+    return this.#isEmpty;
   }
 
   takeEvents(events: readonly NodeEvent[]): void {
     const wasEmpty = this.isEmpty;
     for (const { nodeId, at, event } of events) if (event.type === 'requests') this.#take(nodeId, at, event);
-    if (wasEmpty && !this.isEmpty) this.#onFirst();
-  }
-
-  takeStatus(status: NodeStatus): void {
-    const committedTerm = termAt(status, status.raft.commitIndex) ?? 0;
-    for (const row of this.#unsettled) {
-      const { entry } = row.request;
-      if (entry === undefined) continue;
-      // Terms never decrease along a log, so no entry of an earlier term can follow a committed one.
-      const isOvertaken = entry.index > status.raft.commitIndex && committedTerm > entry.term;
-      const fate = isOvertaken ? 'replaced' : fateIn(status, entry);
-      if (fate !== undefined) this.#change(row, { ...row.request, entry: { ...entry, fate } });
-    }
+    if (wasEmpty && !this.isEmpty) this.#record({ type: 'firstRequest' });
+    this.#recordChanges();
   }
 
   takeProcess({ nodeId, state, exit }: ProcessView): void {
@@ -97,12 +91,16 @@ export class RequestLog {
     const where = killPoint ? ` at the point ${killPoint.point} of entry ${killPoint.index}` : '';
     this.#interrupt({ at, node: nodeId, reason: `${reason}${where}` }, reason, killPoint !== undefined);
     this.#reporters.delete(nodeId);
+    if (killPoint?.point === 'after-commit') this.#takeLastCommit(killPoint, killPoint.at);
+    this.#recordChanges();
   }
 
   /** Returns the oldest changes after a version. All requests have changed after version 0. */
   changesSince(version: number): RequestChanges {
     this.#markRepeats();
-    const changed = [...this.#rows.values()].filter((row) => row.version > version);
+    const changed = (version === this.#version ? [] : [...this.#rows.values()]).filter(
+      (row) => row.version > version,
+    );
     const page = changed.sort((left, right) => left.version - right.version).slice(0, PAGE_REQUESTS_MAX);
     const next = changed[page.length];
     return {
@@ -117,8 +115,9 @@ export class RequestLog {
 
   /** Call this after a reset, when no node is running. IDs and versions keep rising. */
   clear(): void {
+    for (const row of this.#rows.values()) row.unfollow?.();
     this.#rows.clear();
-    this.#unsettled.clear();
+    this.#isEmpty = true;
     this.#gaps = [];
     this.#total = 0;
     this.#firstId = this.#nextId;
@@ -148,6 +147,7 @@ export class RequestLog {
       const row = reporter.open.get(report.number) ?? this.#add(node, reporter, report, at - event.at);
       if (row === null) continue;
       this.#change(row, withReport(row.request, report, at - event.at));
+      this.#follow(row);
       if (report.reply !== undefined) reporter.open.delete(report.number);
     }
     for (; this.#rows.size > this.#requestsMax; this.#firstId++) this.#drop(this.#firstId);
@@ -170,10 +170,13 @@ export class RequestLog {
       text,
       keys,
       isWrite,
+      ...(report.isStale && { isStale: report.isStale }),
+      ...(report.isFromConsole && { isFromConsole: report.isFromConsole }),
     };
     const content = fingerprint === undefined ? null : `${fingerprint} ${clientName}`;
     const row = { request, content, connectionNumber, version: 0, reporter, number };
     this.#rows.set(request.id, row);
+    this.#isEmpty &&= report.isFromConsole === true;
     reporter.open.set(number, row);
     return row;
   }
@@ -182,15 +185,56 @@ export class RequestLog {
     const row = this.#rows.get(id);
     if (row === undefined) return;
     this.#rows.delete(id);
-    this.#unsettled.delete(row);
+    row.unfollow?.();
     row.reporter.open.delete(row.number);
   }
 
   #change(row: Row, request: ClientRequest): void {
     row.request = request;
     row.version = ++this.#version;
-    if (request.entry !== undefined && request.entry.fate === undefined) this.#unsettled.add(row);
-    else this.#unsettled.delete(row);
+    if (request.isFromConsole) this.#unrecorded.add(row);
+  }
+
+  #recordChanges(): void {
+    if (this.#unrecorded.size === 0) return;
+    this.#markRepeats();
+    const rows = [...this.#unrecorded];
+    this.#unrecorded.clear();
+    for (const { request } of rows) this.#record({ type: 'namedRequest', request });
+  }
+
+  /** Follows the request's entry until it is replaced, or a leader has committed it. A follower learns of a commit late. */
+  #follow(row: Row): void {
+    const { entry, read, isStale } = row.request;
+    const position = entry ?? (isStale ? undefined : read);
+    if (position === undefined || row.unfollow !== undefined) return;
+    row.unfollow = this.#entries.follow(position, (fate, { nodeId, raft }) => {
+      if (fate === undefined) return;
+      const { request } = row;
+      if (request.entry !== undefined && request.entry.fate === undefined)
+        this.#change(row, { ...request, entry: { ...request.entry, fate } });
+      this.#recordChanges();
+      if (fate === 'committed' && raft.role !== 'leader') return;
+      row.unfollow?.();
+      if (fate === 'committed' && (nodeId !== request.node || request.committedAt === undefined))
+        void this.#entries.commitTimeOn(nodeId, position).then((at) => this.#takeCommitTime(row, at));
+    });
+  }
+
+  /** Takes the commit of a leader that was killed before it could apply the entry. */
+  #takeLastCommit({ index, term }: EntryPosition, at: number): void {
+    for (const row of this.#rows.values()) {
+      const { entry } = row.request;
+      if (entry?.term === term && entry.index <= index && row.request.committedAt === undefined)
+        this.#takeCommitTime(row, at);
+    }
+  }
+
+  #takeCommitTime(row: Row, committedAt: number | undefined): void {
+    const { request } = row;
+    if (committedAt === undefined || committedAt >= (request.committedAt ?? Infinity)) return;
+    if (this.#rows.has(request.id)) this.#change(row, { ...request, committedAt });
+    this.#recordChanges();
   }
 
   #interrupt(gap: ReportGap, reason: string, isCertain: boolean): void {
@@ -219,13 +263,16 @@ export class RequestLog {
 
 /** `leadMs` converts the report's times to this process's clock. */
 function withReport(known: ClientRequest, report: RequestReport, leadMs: number): ClientRequest {
-  const { entry, applied, reply, closedAt, fault } = report;
+  const { entry, applied, read, committedAt, reply, closedAt, fault } = report;
   const { noReply: _, ...request } = known;
   const changed: ClientRequest = request;
   if (entry !== undefined)
     changed.entry = { ...known.entry, ...entry, ...(applied && { fate: 'committed' }) };
   if (applied !== undefined && applied.resultIndex !== entry?.index) changed.appliedAs = applied.resultIndex;
   else if (applied?.isUnchanged) changed.isUnchanged = true;
+  if (read !== undefined) changed.read = read;
+  if (committedAt !== undefined)
+    changed.committedAt = Math.min(known.committedAt ?? Infinity, committedAt + leadMs);
   if (fault !== undefined)
     changed.fault = { ...fault, ...(fault.releasedAt && { releasedAt: fault.releasedAt + leadMs }) };
   if (reply !== undefined) changed.reply = { ...reply, at: reply.at + leadMs };

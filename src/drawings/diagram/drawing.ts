@@ -23,6 +23,8 @@ export type Shape =
       isBold?: boolean;
       /** The color behind the text. The default is `surface`. */
       background?: string;
+      /** False for a text on a tinted area, which no line crosses. */
+      hasOutline?: boolean;
     };
 
 export function rectangle(left: number, top: number, width: number, height: number): number[] {
@@ -61,7 +63,7 @@ function elementOf(shape: Shape, colour: (name: string) => string): string {
     const place = `x="${round(shape.x)}" y="${round(shape.y)}" dominant-baseline="central"`;
     // An outline in the colour of the background keeps text readable where lines cross it.
     const outline = `stroke="${colour(shape.background ?? 'surface')}" stroke-width="3" paint-order="stroke"`;
-    return `<text ${place} font-size="${shape.size}"${weight} fill="${paint}" ${outline}>${escaped(shape.text)}</text>`;
+    return `<text ${place} font-size="${shape.size}"${weight} fill="${paint}"${shape.hasOutline === false ? '' : ` ${outline}`}>${escaped(shape.text)}</text>`;
   }
   const points = shape.points.map(round).join(' ');
   const opacity = shape.opacity === undefined ? '' : ` opacity="${shape.opacity}"`;

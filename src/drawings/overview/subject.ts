@@ -6,7 +6,7 @@ import { observedState } from '../../analysis/model/process-state.ts';
 import type { Episode } from '../../analysis/timeline/episodes.ts';
 import { currentElection, type ElectionContext } from '../election/current-election.ts';
 
-export type Subject = 'election' | 'write' | 'logs';
+export type Subject = 'election' | 'write' | 'logs' | 'clients';
 
 export interface SubjectChoice {
   subject: Subject;
@@ -30,11 +30,12 @@ const LAUNCH: Action = { kind: 'election', at: 0 };
 const LESSON_SUBJECTS: Partial<Record<string, Subject>> = {
   log: 'logs',
   write: 'write',
+  clients: 'clients',
   election: 'election',
 };
 
 export function chooseSubject(
-  { feed, writes = [], lesson, faultResult, at: now }: ClusterView,
+  { feed, writes = [], namedRequests, lesson, faultResult, at: now }: ClusterView,
   episodes: readonly Episode[],
   context: ElectionContext,
 ): SubjectChoice {
@@ -51,8 +52,13 @@ export function chooseSubject(
   ].reduce((latest, each) => (each.at >= latest.at ? each : latest), LAUNCH);
 
   const requested = LESSON_SUBJECTS[lesson?.show?.view ?? ''];
-  const isAfterLesson = lesson?.ended && action.at > (lesson.lines.at(-1)?.at ?? 0);
+  const isAfterLesson =
+    lesson?.ended && Math.max(action.at, namedRequests?.lastAt ?? 0) > (lesson.lines.at(-1)?.at ?? 0);
   if (lesson?.show && requested && !isAfterLesson) return choiceOf(requested, lesson.show.at);
+
+  // The lanes show faults and elections themselves, so they stay until a write without a client's name.
+  if (namedRequests !== undefined && writes.every(({ sentAt }) => sentAt <= namedRequests.lastAt))
+    return choiceOf('clients', namedRequests.lastAt);
 
   // A leader keeps its role when only disks block the commit.
   const keepsLeader =

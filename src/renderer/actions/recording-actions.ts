@@ -147,7 +147,7 @@ function arrangeFor(stores: Stores, recording: Recording): void {
   const violation = brokenLinkOf(recording.diagnosis) ?? recording.findings?.find(({ isHint }) => !isHint);
   const isOfNodes = violation !== undefined && violation.rule !== 'linearizable';
   if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
-  else if (recording.requests !== undefined) openTab(ui, 'requests');
+  else if (recording.requests?.requests.some(({ isFromConsole }) => !isFromConsole)) openTab(ui, 'requests');
   else if (recording.isTest) ui.setState({ tab: 'overview' });
   ui.setState({ selectedNode: violation?.nodeId ?? null });
   // The prompt's last reply belongs to the live cluster. It remains in the Console tab.

@@ -16,7 +16,7 @@ export function paintShapes(
       // An outline in the colour of the background keeps text readable where lines cross it.
       brush.strokeStyle = colour(`--${shape.background ?? 'surface'}`);
       brush.lineWidth = 3;
-      brush.strokeText(shape.text, shape.x, shape.y);
+      if (shape.hasOutline !== false) brush.strokeText(shape.text, shape.x, shape.y);
       brush.fillStyle = paint;
       brush.fillText(shape.text, shape.x, shape.y);
       continue;

@@ -45,6 +45,6 @@ export function presentedParts(step: PresentedStep): PresentedParts {
 }
 
 function subjectOf({ view, isOverview }: PresentedStep): StepSubject {
-  if (!isOverview || view === 'log' || view === 'write') return 'drawing';
+  if (!isOverview || view === 'log' || view === 'write' || view === 'clients') return 'drawing';
   return view === 'metrics' ? 'charts' : 'stage';
 }

@@ -4,6 +4,7 @@ import { StepPanel } from '../components/step-panel.tsx';
 import { AttachDialog } from '../features/attach/attach-dialog.tsx';
 import { NodeMetrics } from '../features/charts/node-metrics.tsx';
 import { SideCharts } from '../features/charts/side-charts.tsx';
+import { ClientsView } from '../features/clients/clients-view.tsx';
 import { CompareView } from '../features/compare/compare-view.tsx';
 import { ConsolePanel } from '../features/console/console-panel.tsx';
 import { DiskPanel } from '../features/disk/disk-panel.tsx';
@@ -36,6 +37,7 @@ export const PARTS = {
   AttachDialog,
   CallTable,
   CommandPalette,
+  ClientsView,
   CompareView,
   ConsolePanel,
   CopyLink,

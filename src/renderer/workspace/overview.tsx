@@ -1,4 +1,4 @@
-// The Overview tab: an election, a write or the logs, the comparison of results, or a sandbox's large logs.
+// The Overview tab: an election, a write, the logs or the clients, the comparison of results, or a sandbox's large logs.
 import type { Subject } from '../../drawings/overview/subject.ts';
 import { hasDiskFiles } from '../../shared/mode.ts';
 import { Button } from '../components/button.tsx';
@@ -15,18 +15,25 @@ import {
 } from '../hooks/panel-context.tsx';
 import { useIsFirstScreen } from '../hooks/use-first-screen.ts';
 import { useHasLogs } from '../hooks/use-logs.ts';
+import { useHasRequests } from '../hooks/use-requests.ts';
 import { useSize } from '../hooks/use-size.ts';
 import { showComparison } from '../store/interface-store.ts';
 import { SubjectButtons } from './subject-buttons.tsx';
 import { SUBJECT_STATE } from './use-automatic-tab.ts';
 
+const ClientsView = deferred('ClientsView');
 const CompareView = deferred('CompareView');
 const ElectionActions = deferred('ElectionActions');
 const ElectionView = deferred('ElectionView');
 const LargeLogs = deferred('LargeLogs');
 const WriteView = deferred('WriteView');
 
-const LABELS: Record<Subject, string> = { election: 'Election', write: 'Write', logs: 'Logs' };
+const LABELS: Record<Subject, string> = {
+  election: 'Election',
+  write: 'Write',
+  logs: 'Logs',
+  clients: 'Clients',
+};
 /** The height that a readable drawing needs for its title and captions, and for each lane. */
 const [TEXT_PX, LANE_PX] = [62, 26];
 
@@ -35,8 +42,11 @@ function useSubjects(): Subject[] {
   const mode = useMode();
   const hasWrites = useView(({ writes = [] }) => writes.length > 0);
   const hasEntry = useInterface(({ shownWrite }) => shownWrite !== null);
-  if (!useHasLogs()) return ['election'];
-  return hasDiskFiles(mode) || hasWrites || hasEntry ? ['election', 'write', 'logs'] : ['election', 'logs'];
+  const isRequested = useView(({ lesson }) => lesson?.show?.view === 'clients');
+  const clients: Subject[] = useHasRequests() || isRequested ? ['clients'] : [];
+  if (!useHasLogs()) return ['election', ...clients];
+  const write: Subject[] = hasDiskFiles(mode) || hasWrites || hasEntry ? ['write'] : [];
+  return ['election', ...write, 'logs', ...clients];
 }
 
 function useContent(): Subject | 'sandbox' | 'comparison' {
@@ -68,8 +78,8 @@ function SubjectView({ subject }: { subject: Subject }) {
   const isPresenting = useInterface((state) => state.isPresenting);
   // The client's lane counts for both subjects, so that a write does not move the boundary.
   const spareHeight = size.height - TEXT_PX - (nodeCount + 1) * LANE_PX;
-  const hasRoom = !isPresenting && spareHeight >= compactLogsHeight(nodeCount);
-  const Drawing = subject === 'write' ? WriteView : ElectionView;
+  const hasRoom = !isPresenting && subject !== 'clients' && spareHeight >= compactLogsHeight(nodeCount);
+  const Drawing = subject === 'clients' ? ClientsView : subject === 'write' ? WriteView : ElectionView;
   return (
     <div ref={ref} className="overview" data-testid="overview" data-subject={subject}>
       {subject === 'logs' ? null : (

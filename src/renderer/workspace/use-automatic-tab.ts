@@ -101,6 +101,7 @@ function subjectSelector(): (view: ClusterView) => SubjectChoice {
       quietMs > 2 * LINK_REPORTS_MS ? null : view.at,
       view.feed,
       view.writes,
+      view.namedRequests,
       view.lesson,
       view.faultResult,
       JSON.stringify(context),

@@ -3,6 +3,7 @@ import { supports } from '../../../engine/protocol/control/engine-profile.ts';
 import { hasDiskFiles, profileOfMode } from '../../shared/mode.ts';
 import { useIsSandbox, useMode, useTape } from '../hooks/panel-context.tsx';
 import { useHasLogs } from '../hooks/use-logs.ts';
+import { useHasRequests } from '../hooks/use-requests.ts';
 import type { Tab } from '../store/interface-store.ts';
 
 const TABS: readonly { id: Tab; label: string; paletteLabel: string }[] = [
@@ -11,7 +12,7 @@ const TABS: readonly { id: Tab; label: string; paletteLabel: string }[] = [
   { id: 'keys', label: 'Keys', paletteLabel: 'Show keys' },
   { id: 'console', label: 'Console', paletteLabel: 'Show the console' },
   { id: 'messages', label: 'Messages', paletteLabel: 'Show messages' },
-  { id: 'requests', label: 'Requests', paletteLabel: 'Show the requests of other programs' },
+  { id: 'requests', label: 'Requests', paletteLabel: 'Show the requests of clients' },
 ];
 
 export function useTabs(): typeof TABS {
@@ -19,9 +20,7 @@ export function useTabs(): typeof TABS {
   const { cluster } = mode;
   const profile = profileOfMode(mode);
   const hasLive = useTape((state) => state.hasLive);
-  const hasRequests = useTape(({ recording, hasLiveRequests }) =>
-    recording === null ? hasLiveRequests : recording.requests !== undefined,
-  );
+  const hasRequests = useHasRequests();
   // Time in a sandbox does not pass by itself, so the time axis of messages means nothing there.
   const isSandbox = useIsSandbox();
   const reportsMessages = cluster !== 'attached' && !('messages' in profile.unsupported);

@@ -123,6 +123,8 @@ export class MemoryNode {
         ...this.#protocol.callbacks(stepping === true),
         fatal: (code, message) => this.#fail(code, message),
         log: { info: log, warn: log },
+        // A sandbox follows its own requests.
+        reportsRequests: config.reportRequests === true && stepping !== true,
         triggerTokens: this.#parts.killTokens,
         killPoints: {
           tallyOf: (tokenPath) => this.#parts.killTokens.tallyOf(tokenPath),

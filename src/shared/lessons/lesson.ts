@@ -19,6 +19,7 @@ export const VIEWS = [
   'members',
   'metrics',
   'write',
+  'clients',
   'nodes',
   'election',
   ...CHART_IDS,

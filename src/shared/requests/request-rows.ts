@@ -61,7 +61,9 @@ function fateText({ entry }: ClientRequest): string {
   return entry.fate === 'committed' ? 'committed' : 'never committed';
 }
 
-export function repeatText({ repeatOf }: ClientRequest): string {
+/** Returns the label of a stale read or of a repeated write, or an empty string. */
+export function requestLabel({ repeatOf, isStale }: ClientRequest): string {
+  if (isStale) return 'stale read';
   return repeatOf === undefined ? '' : `same write as request ${repeatOf}`;
 }
 

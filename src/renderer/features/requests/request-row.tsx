@@ -4,7 +4,7 @@ import {
   isNotable,
   outcomeText,
   type RequestRow,
-  repeatText,
+  requestLabel,
 } from '../../../shared/requests/request-rows.ts';
 import { Moment } from '../../components/moment.tsx';
 import { usePanel } from '../../hooks/panel-context.tsx';
@@ -43,7 +43,7 @@ export function Row({ row, position, current }: RowProps) {
 
 function RequestCells({ request }: { request: ClientRequest }) {
   const { id, connection, node, text, reply } = request;
-  const [outcome, repeat] = [outcomeText(request), repeatText(request)];
+  const [outcome, label] = [outcomeText(request), requestLabel(request)];
   const tone = isInDoubt(request) ? 'text-warn' : reply?.kind === 'error' ? 'text-bad' : '';
   return (
     <>
@@ -56,8 +56,8 @@ function RequestCells({ request }: { request: ClientRequest }) {
       <td>
         <EntryButton request={request} />
       </td>
-      <td title={`${outcome}${repeat && ` (${repeat})`}`}>
-        {repeat && <b className="font-semibold text-warn">{repeat}: </b>}
+      <td title={`${outcome}${label && ` (${label})`}`}>
+        {label && <b className="font-semibold text-warn">{label}: </b>}
         <span className={`${tone} ${isCommittedInDoubt(request) ? 'font-semibold' : ''}`}>{outcome}</span>
       </td>
     </>

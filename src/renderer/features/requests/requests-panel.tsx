@@ -4,11 +4,11 @@ import { type ClientRequest, NO_REQUESTS } from '../../../analysis/model/client-
 import { isNotable, type RequestRow, requestRows } from '../../../shared/requests/request-rows.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useStateOf, useStoreOf, useTape } from '../../hooks/panel-context.tsx';
+import { useRequests } from '../../hooks/use-requests.ts';
 import { useSize } from '../../hooks/use-size.ts';
 import { count } from '../../model/text/format.ts';
 import type { StateDefinition } from '../../store/stores.ts';
 import { Row } from './request-row.tsx';
-import { useRequests } from './use-requests.ts';
 import { useRowWindow } from './use-row-window.ts';
 
 /** The height of a row in requests.css. */
@@ -131,7 +131,7 @@ function Filters(props: { filter: RequestFilter; notableCount: number; summary: 
           checked={filter.isNotableOnly}
           onChange={({ target }) => change({ isNotableOnly: target.checked })}
         />
-        {`Committed without a reply, or sent again (${count(notableCount)})`}
+        {`Committed without a reply, sent again, lost or held (${count(notableCount)})`}
       </label>
       <span className="ml-auto whitespace-nowrap text-faint">{summary}</span>
     </div>

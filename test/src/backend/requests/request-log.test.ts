@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { RequestReporter } from '../../../../engine/server/requests/request-reporter.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { requestLines } from '../../../../src/analysis/recording/request-lines.ts';
+import { EntryTracker } from '../../../../src/backend/requests/entry-tracker.ts';
 import { RequestLog } from '../../../../src/backend/requests/request-log.ts';
 import { TapeIndex } from '../../../../src/playback/recording-index.ts';
 import { RequestMirror } from '../../../../src/shared/requests/request-mirror.ts';
@@ -11,7 +12,8 @@ const OK = { kind: 'ok', text: 'OK', at: 0 };
 const WRITE = { command: 'incr', text: 'incr a', keys: ['a'], isWrite: true, clientName: '', fingerprint: 7 };
 
 function setUp(requestsMax?) {
-  const log = new RequestLog(() => {}, requestsMax);
+  const entries = new EntryTracker(null);
+  const log = new RequestLog(entries, () => {}, requestsMax);
   const mirror = new RequestMirror({ call: async (_, { since }) => log.changesSince(since) });
   const counts = new Map();
   const report = (nodeId, reports, event = {}) => {
@@ -26,11 +28,11 @@ function setUp(requestsMax?) {
   const kill = (nodeId, at) =>
     log.takeProcess({ nodeId, state: 'crashed', exit: { code: null, signal: 'SIGKILL', at } });
   const outcomes = async () => (await mirror.read()).requests.map(outcomeText);
-  return { log, mirror, report, kill, outcomes };
+  return { log, entries, mirror, report, kill, outcomes };
 }
 
 test('an outcome is unknown until a status shows the fate of its entry', async () => {
-  const { log, report, kill, outcomes } = setUp();
+  const { entries, report, kill, outcomes } = setUp();
   report(
     1,
     [5, 6, 9].map((index) => ({ number: index, entry: { index, term: 1 } })),
@@ -41,9 +43,9 @@ test('an outcome is unknown until a status shows the fate of its entry', async (
     [1, 1],
     [6, 2],
   ];
-  log.takeStatus({ raft: { commitIndex: 4, logTerms } });
+  entries.takeStatus({ raft: { commitIndex: 4, logTerms } });
   expect(await outcomes()).toEqual(Array(3).fill('unknown, no reply reported: n1 was killed'));
-  log.takeStatus({ raft: { commitIndex: 6, logTerms } });
+  entries.takeStatus({ raft: { commitIndex: 6, logTerms } });
   expect((await outcomes()).map((text) => text.split(',')[0])).toEqual([
     'committed',
     'never committed',

@@ -1,0 +1,62 @@
+// The short texts of a request's bar.
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
+import { type ClientRequest, isInDoubt } from '../../analysis/model/client-request.ts';
+import { NOT_RECORDED } from '../../analysis/recording/private-replies.ts';
+
+const COMMAND_CHARS_MAX = 44;
+const RESULT_CHARS_MAX = 24;
+const QUOTED_TEXT = /"(?:[^"\\]|\\.)*"/g;
+const PLAIN_WORD = /^"[\w:./@#+-]+"$/;
+
+/** Returns the command and its result, such as `get x → 1`. */
+export function requestWords(request: ClientRequest): string {
+  const { text, reply } = request;
+  const command = withoutQuotes(text)
+    .replace(/^(set \S+) = /, '$1 ')
+    .replace(/^(incr \S+) by 1$/, '$1');
+  const words = shortened(command, COMMAND_CHARS_MAX);
+  if (reply?.kind !== 'ok' || isInDoubt(request) || reply.text === NOT_RECORDED) return words;
+  return `${words} → ${shortened(resultOf(request, reply.text), RESULT_CHARS_MAX)}`;
+}
+
+/** Reduces the fields of a JSON reply to its value, or else to its success. */
+function resultOf({ command }: ClientRequest, text: string): string {
+  if (command === 'get' && text === 'null') return '(nil)';
+  const [, success] = /^"(?:success|succeeded|written)":(true|false)/.exec(text) ?? [];
+  if (success !== undefined) return success === 'true' ? 'OK' : 'not written';
+  const [, value = text] = /^("(?:[^"\\]|\\.)*"|[\w.-]+),"\w+":/.exec(text) ?? [];
+  return withoutQuotes(value);
+}
+
+function withoutQuotes(text: string): string {
+  return text.replace(QUOTED_TEXT, (quoted) => (PLAIN_WORD.test(quoted) ? quoted.slice(1, -1) : quoted));
+}
+
+export function requestDetail({ node, at, reply, fault }: ClientRequest): string {
+  if (reply === undefined || fault !== undefined) return `n${node}`;
+  const ms = reply.at - at;
+  const duration = ms < 1 ? '<1 ms' : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+  return `n${node}, ${duration}`;
+}
+
+export function requestNote(request: ClientRequest): string | undefined {
+  const { isStale, repeatOf, appliedAs, entry } = request;
+  const notes = [
+    isStale && 'stale read',
+    appliedAs !== undefined ? 'retry, deduplicated' : repeatOf !== undefined && 'retry',
+    endNote(request),
+    entry?.fate === 'replaced' && 'never committed',
+  ];
+  return notes.filter(Boolean).join(', ') || undefined;
+}
+
+function endNote(request: ClientRequest): string | false {
+  const { fault, reply, noReply } = request;
+  if (fault?.kind === 'lose-request') return 'request lost';
+  if (fault?.kind === 'lose-reply' && noReply !== undefined) return 'reply lost';
+  const held = fault?.kind === 'hold-request' && 'held';
+  if (reply === undefined && noReply === undefined) return held || 'waiting';
+  if (isInDoubt(request))
+    return `${held ? 'held, ' : ''}${reply?.kind === 'timeout' ? 'timed out' : 'no reply'}`;
+  return reply?.kind === 'error' ? shortened(reply.text, RESULT_CHARS_MAX) : held;
+}

@@ -1,0 +1,31 @@
+// The actions on the link of one client.
+import { CLIENT_FAULTS, type ClientFault } from '../../../../engine/protocol/control/client-fault.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { type Action, type ActionEntry, SEPARATOR } from './action.ts';
+
+const TEXTS: Record<ClientFault, Pick<Action, 'label' | 'description'>> = {
+  'lose-request': { label: 'Lose the next request', description: 'It is never executed' },
+  'lose-reply': { label: 'Lose the next reply', description: 'The request is executed' },
+  'hold-request': { label: 'Hold the next request', description: 'It is executed when you release it' },
+};
+
+/** A connection without a name, such as `#2`, cannot be selected, so its faults strike the next request of any client. */
+export function clientActions(lane: string, { clientFaults = [] }: ClusterView): ActionEntry[] {
+  const isNamed = !/^#\d+$/.test(lane);
+  const selection = isNamed ? { client: lane } : {};
+  const isHeld = clientFaults.some(
+    (each) => each.kind === 'clientFault' && (!isNamed || each.client === lane),
+  );
+  return [
+    ...(isNamed ? [] : [{ note: 'This client has no name, so a fault strikes any client' }]),
+    ...CLIENT_FAULTS.map(
+      (fault): Action => ({ ...TEXTS[fault], command: { type: 'clientFault', fault, ...selection } }),
+    ),
+    SEPARATOR,
+    {
+      label: 'Release the held request',
+      command: { type: 'releaseRequest', ...selection },
+      obstacle: isHeld ? undefined : 'No request is held',
+    },
+  ];
+}
