@@ -25,7 +25,7 @@ test.each(['SIGTERM', 'SIGINT'])('the result of %s includes the transfer of lead
   const leader = leaderId();
 
   process.kill(node(leader).status.process.pid, signal);
-  await waitUntil('the exit has a result', () => view.faultResult?.faults[0].kind === 'kill');
+  await waitUntil('the exit has a result', () => view.faultResult?.faults[0].kind === 'exit');
   await waitUntil('another member leads', () => ![0, leader].includes(leaderId()));
   await waitUntil('the failover has ended without a write', () => view.failovers[0]?.toLeader > 0);
   const election = view.feed.findLast(({ event }) => event?.type === 'leaderElected');
