@@ -86,3 +86,12 @@ test('no request of a severed pipeline is reported with a reply', async () => {
   ]);
   expect(await connect('reader').mget('b', 'c', 'd')).toEqual(['1', null, null]);
 });
+
+test('a named client of the console is struck, and its QUIT is not reported as a close', async () => {
+  const { cluster, outcomes } = await start(1);
+  await cluster.run('lose-reply');
+  await cluster.run('redis incr sold');
+  await expect(cluster.run('alice: redis incr sold')).rejects.toThrow('closed before the reply');
+  await cluster.run('alice: redis incr sold');
+  expect(await outcomes('alice')).toEqual(['committed, reply lost: 2', '3']);
+});
