@@ -1,6 +1,6 @@
 // Describes the faults of a client's link and the requests that they select.
 import { printable } from '../../engine/protocol/bytes/printable.ts';
-import type { ClientFaultRequest, RequestSelection } from '../analysis/model/client-fault.ts';
+import type { ClientFaultRequest, RequestSelection } from '../analysis/model/client-fault-request.ts';
 import { shownKey } from './console/quoting.ts';
 
 /** Returns words such as ` of alice on sold`, which follow "request". */

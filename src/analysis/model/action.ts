@@ -5,7 +5,7 @@ import type { ElectionTiming } from '../../../engine/protocol/control/election-t
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { KillPoint } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClientFaultRequest } from './client-fault.ts';
+import type { ClientFaultRequest } from './client-fault-request.ts';
 
 /** A link fault and the node that applies it. */
 export interface PlacedLink {

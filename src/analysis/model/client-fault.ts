@@ -1,20 +1,5 @@
-// A fault of a client's link as it is requested and recorded, and the faults of this kind that are pending.
-import type { ClientFault } from '../../../engine/protocol/control/client-fault.ts';
+// The faults of clients' links that are armed or hold a request, as the recorded actions show them.
 import type { Action } from './action.ts';
-
-/** Selects a request. It holds only what the user has entered and nothing of the struck request, so it may be recorded. */
-export interface RequestSelection {
-  /** The name of the client. The default is any client but the app. */
-  client?: string | undefined;
-  key?: string | undefined;
-  prefix?: string | undefined;
-  /** The position of the request among the selected ones. Default: 1. */
-  nth?: number | undefined;
-}
-
-export interface ClientFaultRequest extends RequestSelection {
-  fault: ClientFault;
-}
 
 /** An action that has armed a fault that has not struck yet, or a strike that still holds its request. */
 export type PendingClientFault = Action & { kind: 'armClientFault' | 'clientFault' };

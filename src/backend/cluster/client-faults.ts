@@ -5,7 +5,7 @@ import type { ClientFaultTrigger, Strike } from '../../../engine/protocol/contro
 import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClientFaultRequest } from '../../analysis/model/client-fault.ts';
+import type { ClientFaultRequest } from '../../analysis/model/client-fault-request.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import { selectionWords, targetWords } from '../../shared/client-fault-text.ts';
 import type { ActionLog } from './action-log.ts';
