@@ -224,6 +224,7 @@ const PLAIN_ITEMS = Object.entries({
   outages: 'outages',
   dataLoss: 'dataLoss',
   typedWrite: 'write',
+  keyTtl: 'keyTtl',
   namedRequest: 'request',
   lesson: 'lesson',
   judgement: 'judgement',

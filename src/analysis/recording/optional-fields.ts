@@ -1,5 +1,6 @@
 // Validates the fields that earlier recordings were free to use for their own data. A value of another shape is ignored.
 
+import { isKeyTtl } from '../model/key-ttl.ts';
 import { isRecord } from '../model/message-body.ts';
 import { quoted } from './recording-error.ts';
 import { isClientRequest, isRequestList } from './request-lines.ts';
@@ -118,6 +119,8 @@ const READERS = Object.entries<(value: unknown) => unknown>({
   start: readStart,
   wait: readWait,
   typedWrite: readTypedWrite,
+  keyTtl: (value) =>
+    isRecord(value) && (value.keyTtl === null || isKeyTtl(value.keyTtl)) ? value : undefined,
   namedRequest: (value) => (isRecord(value) && isClientRequest(value.request) ? value : undefined),
   clientRequests: (value) => (isRequestList(value) ? value : undefined),
   clusterAction: readAction,

@@ -7,6 +7,7 @@ import type { ClusterItem, ClusterView, FeedItem, NodeView, RateSample } from '.
 import { exitCause } from '../model/exit-cause.ts';
 import { foreignStatus } from '../model/external-nodes.ts';
 import type { FaultResult } from '../model/fault-result.ts';
+import { isKeyTtl } from '../model/key-ttl.ts';
 import type { LessonView } from '../model/lesson-view.ts';
 import { isDown } from '../model/process-state.ts';
 import { type TapeLine, withChanges } from '../model/recording-line.ts';
@@ -54,6 +55,7 @@ export function upgradeLine(line: Fields): void {
   if (Array.isArray(view.results))
     view.results = view.results.map((result) => ({ ...result, faults: result.faults.map(upgradeFault) }));
   view.lesson &&= withSummary(view.lesson);
+  if (!isKeyTtl(view.keyTtl)) delete view.keyTtl;
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
   if (view.faults === undefined) Object.assign(view, accountOf(view));

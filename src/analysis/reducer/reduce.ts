@@ -96,6 +96,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     ...(draft.results !== undefined && { results: draft.results }),
     ...(draft.outages !== undefined && { outages: draft.outages }),
     ...(draft.dataLoss !== undefined && { dataLoss: draft.dataLoss }),
+    ...(draft.keyTtl !== undefined && { keyTtl: draft.keyTtl }),
     ...(draft.writes !== undefined && { writes: draft.writes }),
     ...(draft.namedRequests !== undefined && { namedRequests: draft.namedRequests }),
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
@@ -153,6 +154,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     case 'dataLoss':
       draft.dataLoss = item.dataLoss ?? undefined;
+      break;
+    case 'keyTtl':
+      draft.keyTtl = item.keyTtl ?? undefined;
       break;
     case 'typedWrite':
       draft.writes = withWrite(draft.writes ?? [], item.write);
@@ -231,6 +235,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.outages = undefined;
   draft.dataLoss = undefined;
   draft.writes = undefined;
+  draft.keyTtl = undefined;
   draft.namedRequests = undefined;
   draft.lesson = null;
   draft.judgement = undefined;

@@ -46,6 +46,8 @@ type ScanPage = Awaited<ReturnType<Client['scanPage']>>;
 export interface KeyBrowserOptions extends CopyReaderOptions {
   /** Gives JSON values as text. */
   client: () => Client;
+  /** Receives the copies of the key that the cards show, or null when that key is replaced or cleared. */
+  onCardCopies?: (copies: KeyCopies | null) => void;
 }
 
 export class KeyBrowser {
@@ -88,18 +90,24 @@ export class KeyBrowser {
       nodeId,
       ...(await this.#record(key, nodeId)),
     }));
+    if (key === this.#writtenKey) this.#options.onCardCopies?.({ key, copies });
     return { key, copies };
   }
 
   /** Sets the key that the cards show. */
   noteWrite(key: ReplyItem['key']): void {
-    this.#writtenKey = keyBytes(key);
+    this.#showOnCards(keyBytes(key));
   }
 
   /** Closes the connections to single nodes, and clears the key that the cards show. */
   reset(): void {
     this.#nodes.close();
-    this.#writtenKey = null;
+    this.#showOnCards(null);
+  }
+
+  #showOnCards(key: ByteString | null): void {
+    if (key !== this.#writtenKey) this.#options.onCardCopies?.(null);
+    this.#writtenKey = key;
   }
 
   async write(asked: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
@@ -109,7 +117,7 @@ export class KeyBrowser {
     const { succeeded } = await this.#options
       .client()
       .txn({ compare: [condition], success: [operationOf(name, asked)] });
-    if (succeeded) this.#writtenKey = key;
+    if (succeeded) this.#showOnCards(key);
     return { written: succeeded };
   }
 

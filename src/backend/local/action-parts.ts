@@ -9,6 +9,7 @@ import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AppInfo, WorkloadRequest } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { DemoLoad } from '../clients/demo-load.ts';
+import { ExpiryTracker } from '../clients/expiry-tracker.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
 import { KeyTransfers } from '../clients/key-transfers.ts';
 import { KillLeader } from '../clients/kill-leader.ts';
@@ -97,8 +98,7 @@ export function createActionParts(context: Context): ActionParts {
     perform: (command) => demoLoad.withEvenWrites(() => commands.perform(command)),
     runStepping: (command, line) => stepConsole.perform(command, line),
   });
-  const keys = new KeyBrowser({ client: clients.client, clientAt: (id) => clientAt(context, id), recorder });
-  if (context.writes) context.writes.onWritten = (key) => keys.noteWrite(key);
+  const keys = createKeyBrowser(context);
   return {
     changes,
     workload,
@@ -120,6 +120,23 @@ export function createActionParts(context: Context): ActionParts {
     keys,
     transfers: new KeyTransfers(clients.client),
   };
+}
+
+function createKeyBrowser(context: Context): KeyBrowser {
+  const { clients, judge, recorder, writes } = context;
+  const expiry = new ExpiryTracker({
+    acknowledged: judge.acknowledged,
+    now: () => Date.now(),
+    onChange: (keyTtl) => recorder.add({ type: 'keyTtl', keyTtl }),
+  });
+  const keys = new KeyBrowser({
+    client: clients.client,
+    clientAt: (nodeId) => clientAt(context, nodeId),
+    recorder,
+    onCardCopies: (copies) => expiry.take(copies),
+  });
+  if (writes) writes.onWritten = (key) => keys.noteWrite(key);
+  return keys;
 }
 
 function createChanges({

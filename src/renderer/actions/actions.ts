@@ -24,7 +24,7 @@ import { INTERFACE_STATE, lookForKeysAgain, openTab, showConsole } from '../stor
 import { keyActions } from './key-actions.ts';
 import type { KeyActionsOptions } from './key-work.ts';
 import { type Ask, lessonActions } from './lesson-actions.ts';
-import { isFault, LineQueue } from './line-queue.ts';
+import { isFault, LineQueue, untilEndedOrHeld } from './line-queue.ts';
 import { createPermit, type Permit } from './permission.ts';
 import { type RecordingActionsOptions, recordingActions } from './recording-actions.ts';
 
@@ -94,7 +94,7 @@ export function createActions(options: ActionsOptions) {
   };
   const recordings = recordingActions({ bridge, stores, tape, notify });
   const lessons = lessonActions({ ask, bridge, notify });
-  const lines = consoleActions({ bridge, stores, attached, tape }, permit, warn);
+  const lines = consoleActions({ bridge, stores, attached, tape, cluster }, permit, warn);
   return {
     /** Tells a person what could not be done, and why. */
     notify,
@@ -205,7 +205,8 @@ function consoleActions(
     stores,
     attached,
     tape,
-  }: Pick<KeyActionsOptions, 'bridge' | 'stores' | 'attached'> & Pick<ActionsOptions, 'tape'>,
+    cluster,
+  }: Pick<KeyActionsOptions, 'bridge' | 'stores' | 'attached'> & Pick<ActionsOptions, 'tape' | 'cluster'>,
   permit: Permit,
   warn: Warn,
 ) {
@@ -262,8 +263,11 @@ function consoleActions(
   const queue: LineQueue = new LineQueue(
     async (line) => {
       if (line.trim().toLowerCase() === CLEAR) return clearConsole();
-      // The prompt shows only the last reply, which would hide this error.
-      if (!(await execute(line)).ok && queue.waiting > 0) openTab(ui, 'console');
+      const ended = execute(line).then(({ ok }) => {
+        // The prompt shows only the last reply, which would hide this error.
+        if (!ok && queue.waiting > 0) openTab(ui, 'console');
+      });
+      await untilEndedOrHeld(line, ended, cluster);
     },
     () => store.setState({ waitingLines: queue.waiting }),
   );

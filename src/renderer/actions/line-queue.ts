@@ -1,7 +1,9 @@
 // Runs the lines of the console. Commands on keys and pasted lines run one after another. Other typed commands run at once,
 // because the ones before may be waiting for just that, such as a `heal`. The backend orders the commands of a named client.
+import { holdsFor } from '../../analysis/model/client-fault.ts';
 import { findAnyCommand } from '../../shared/console/dialects.ts';
 import { prefixesOf } from '../../shared/console/line.ts';
+import type { ClusterFeed } from '../store/cluster-store.ts';
 
 export class LineQueue {
   readonly #run: (line: string) => Promise<void>;
@@ -46,6 +48,26 @@ export class LineQueue {
     }
     this.#busy = false;
   }
+}
+
+/** Resolves when the line has `ended`, or when a fault holds a request of its named client, which a later line may release. */
+export function untilEndedOrHeld(
+  line: string,
+  ended: Promise<void>,
+  { store }: Pick<ClusterFeed, 'store'>,
+): Promise<void> {
+  const { clientName } = prefixesOf(line);
+  if (clientName === undefined) return ended;
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = store.subscribe(({ view }) => {
+      if (view !== null && holdsFor(view, clientName, 'clientFault') > 0) finish();
+    });
+    void ended.then(finish);
+  });
 }
 
 export function isFault(line: string): boolean {

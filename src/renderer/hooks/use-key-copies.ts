@@ -9,7 +9,7 @@ import { type ComparedCopies, CopyComparison } from '../model/cluster/key-copies
 import { usePanel, useView } from './panel-context.tsx';
 
 const READ_INTERVAL_MS = 1000;
-/** The interval while the user's write spreads, or a copy is about to be marked stale. */
+/** The interval while the user's write spreads, or a copy is about to be marked stale or to expire. */
 const SETTLING_INTERVAL_MS = 300;
 
 /** A `key` of null selects the last key that the user wrote. Returns null if there is none, and before the first reply. */
@@ -67,7 +67,11 @@ function followCopies(
       isReading = false;
     }
     const isSettling = comparison.hasDifference && !shown?.copies.some(({ isStale }) => isStale);
-    if (!isStopped) timer = setTimeout(poll, isSettling ? SETTLING_INTERVAL_MS : READ_INTERVAL_MS);
+    const isExpiring = shown?.copies.some(
+      ({ record }) => Math.abs((record?.expiresAt ?? 0) - Date.now() - cluster.aheadMs) < READ_INTERVAL_MS,
+    );
+    if (!isStopped)
+      timer = setTimeout(poll, isSettling || isExpiring ? SETTLING_INTERVAL_MS : READ_INTERVAL_MS);
   };
   const readSoon = (): void => {
     readState = null;

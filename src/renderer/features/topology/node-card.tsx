@@ -8,7 +8,6 @@ import { MenuArea } from '../../components/menu.tsx';
 import { Explained, Term } from '../../components/term.tsx';
 import { useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { usePresentedText } from '../../hooks/use-presentation.ts';
-import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import {
   type CardSize,
   LABELED_STEP_CARD_WIDTH_MIN,
@@ -25,6 +24,7 @@ import {
 import { count } from '../../model/text/format.ts';
 import { termOf } from '../../model/text/glossary.ts';
 import type { CardContent } from './card-content.ts';
+import type { CardKey } from './card-key.ts';
 import { CountdownRing } from './countdown-ring.tsx';
 import { KeyFigure } from './key-figure.tsx';
 import { NodeBadges } from './node-badges.tsx';
@@ -36,7 +36,7 @@ export interface NodeCardProps {
   node: NodeView;
   content: CardContent;
   /** The copies of the last key that the user wrote. Null if the cards show no key. */
-  written: ComparedCopies | null;
+  written: CardKey | null;
   walledPeers: readonly NodeId[];
   center: Point;
   card: CardSize;

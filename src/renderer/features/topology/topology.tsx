@@ -6,7 +6,6 @@ import { partitionSides } from '../../../analysis/model/partition.ts';
 import { deferred } from '../../components/deferred.tsx';
 import { useMode, useTape } from '../../hooks/panel-context.tsx';
 import { useIsThirdParty } from '../../hooks/use-findings.ts';
-import { useKeyCopies } from '../../hooks/use-key-copies.ts';
 import { useHiddenParts, useOpenLesson } from '../../hooks/use-open-lesson.ts';
 import { useIsPresented } from '../../hooks/use-presentation.ts';
 import { useSize } from '../../hooks/use-size.ts';
@@ -18,6 +17,7 @@ import { withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { type CardKind, layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { cardContent } from './card-content.ts';
+import { useCardKey } from './card-key.ts';
 import { Clients, OutsideClientsBox } from './clients.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
@@ -48,7 +48,7 @@ export function Topology({ renderHead }: { renderHead: (view: ClusterView) => Re
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
   const lesson = useOpenLesson();
-  const { kind, isQuiet, written } = useCards(step);
+  const { kind, isQuiet, written } = useCards(view);
   const requests = step?.requests ?? lessonRequests(lesson);
   const hasClient = requests !== undefined;
   const { layout, client } = useMemo(
@@ -139,12 +139,11 @@ export function Topology({ renderHead }: { renderHead: (view: ClusterView) => Re
 }
 
 /** Returns the kind of the cards, and the key that they show. A quiet card shows its values in place of its buttons. */
-function useCards(step: ClusterView['step']) {
-  const { cluster, time } = useMode();
+function useCards({ step, keyTtl }: ClusterView) {
   const hasLesson = useOpenLesson() !== null;
   const isPresented = useIsPresented();
   const isInChallenge = useIsInChallenge();
-  const written = useKeyCopies(null, cluster === 'own' && time === 'running' && (!hasLesson || isPresented));
+  const written = useCardKey(keyTtl, hasLesson && !isPresented);
   const isQuiet = isPresented || (step !== undefined && hasLesson && !isInChallenge);
   const liveKind = isPresented ? 'presented' : 'live';
   const kind: CardKind =
