@@ -310,6 +310,8 @@ export interface StepView {
   violations: readonly {
     rule: string;
     message: string;
+    /** The operations that prove a stale read, oldest first. */
+    operations?: readonly ViolatingOperation[];
     /** The safety rules that had allowed something by then which the paper forbids. */
     allowedBy: readonly SandboxRule[];
     /** The part of `allowedBy` that was edited and not turned off. Absent if it is empty. */
@@ -317,4 +319,13 @@ export interface StepView {
   }[];
   /** The messages that will be held. Present only for the programs of `quorumlab lab`, whose timers keep running. */
   holds?: { all: boolean; next: readonly NextMessage[] };
+}
+
+/** `from` and `to` are the positions of the call and its reply in the history. */
+export interface ViolatingOperation {
+  client: string;
+  /** Such as `get x → 1`. */
+  words: string;
+  from: number;
+  to: number;
 }

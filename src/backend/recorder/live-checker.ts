@@ -5,6 +5,7 @@ import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import type { StepView } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
 import { NodeJudges } from '../../checkers/recording/node-judges.ts';
@@ -20,6 +21,7 @@ import { StaleReads } from './stale-reads.ts';
 const TELL_INTERVAL_MS = 1000;
 const FINDINGS_MAX = 50;
 
+type Finding = Pick<StepView['violations'][number], 'rule' | 'message' | 'operations'>;
 type WriteListener = Pick<FaultTracker, 'step'>;
 
 export class LiveJudge {
@@ -32,7 +34,7 @@ export class LiveJudge {
   #nodes = new NodeJudges();
   #broken: Judgement['broken'] = null;
   #witnesses: Judgement['witnesses'];
-  #findings: { rule: string; message: string }[] = [];
+  #findings: Finding[] = [];
   /** Null outside a sandbox. */
   readonly #staleReads: StaleReads | null;
   #timer: Timer | null = null;
@@ -44,8 +46,8 @@ export class LiveJudge {
     { isSandbox, writes }: { isSandbox: boolean; writes?: WriteListener } = { isSandbox: false },
   ) {
     this.#writes = writes;
-    const onStale = (message: string): void =>
-      this.#found({ rule: 'linearizable', message, from: wallClockMs(), to: wallClockMs() });
+    const onStale = (message: string, operations: Finding['operations']): void =>
+      this.#found({ rule: 'linearizable', message, from: wallClockMs(), to: wallClockMs() }, operations);
     this.#staleReads = isSandbox ? new StaleReads(onStale) : null;
     this.#answersNameEntries = PROFILES[engine].replyIndex === 'index';
     this.#tell = tell;
@@ -70,11 +72,11 @@ export class LiveJudge {
     observedClient(client, oneNodeObserver(this.#observer));
 
   /** Like `observe`, for a request in step mode. In a sandbox, the values that reads return are checked too. */
-  readonly observeStep = (client: KeyClient, isRetry = false): KeyClient =>
-    this.#staleReads?.observe(this.observe(client), isRetry) ?? this.observe(client);
+  readonly observeStep = (client: KeyClient, isRetry = false, name?: string): KeyClient =>
+    this.#staleReads?.observe(this.observe(client), isRetry, name) ?? this.observe(client);
 
   /** The violations since the last reset, oldest first. A rule about nodes appears once. */
-  get findings(): readonly { rule: string; message: string }[] {
+  get findings(): readonly Finding[] {
     return this.#findings;
   }
 
@@ -156,12 +158,13 @@ export class LiveJudge {
   }
 
   /** The judgement keeps only the first violation, because later ones may be its consequences. */
-  #found(broken: NonNullable<Judgement['broken']>): void {
+  #found(broken: NonNullable<Judgement['broken']>, operations?: Finding['operations']): void {
     if (this.#broken === null || this.#broken.isDismissed) this.#broken = broken;
     // One report of a node can break several rules.
     for (const { rule, message } of [...this.#nodes.findings, broken]) {
       const isKnown = this.#findings.some((known) => known.message === message);
-      if (!isKnown && this.#findings.length < FINDINGS_MAX) this.#findings.push({ rule, message });
+      if (isKnown || this.#findings.length >= FINDINGS_MAX) continue;
+      this.#findings.push({ rule, message, ...(operations && message === broken.message && { operations }) });
     }
     this.#tellSoon();
   }

@@ -3,6 +3,7 @@
 
 import type { Receipt } from '../../../engine/client/call.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { ViolatingOperation } from '../../../engine/protocol/control/stepping.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
@@ -10,6 +11,7 @@ import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import type { KeyClient } from '../console/console-keys.ts';
 
 interface Write {
+  client: string;
   /** Null if the write may change any key. */
   key: string | null;
   /** The value that the write leaves, as the console shows it; null if that is not known in advance. */
@@ -19,14 +21,19 @@ interface Write {
   end: number;
 }
 
+interface Caller {
+  name: string;
+  isRetry: boolean;
+}
+
 const NIL = '(nil)';
 
 export class StaleReads {
-  readonly #onFound: (message: string) => void;
+  readonly #onFound: (message: string, operations: ViolatingOperation[]) => void;
   #writes: Write[] = [];
   #position = 0;
 
-  constructor(onFound: (message: string) => void) {
+  constructor(onFound: (message: string, operations: ViolatingOperation[]) => void) {
     this.#onFound = onFound;
   }
 
@@ -34,7 +41,8 @@ export class StaleReads {
    * Returns a client whose operations are added to the history. A retry may have taken effect before it was sent, so it can
    * explain a read but never makes one stale.
    */
-  observe(client: KeyClient, isRetry = false): KeyClient {
+  observe(client: KeyClient, isRetry = false, name = 'client'): KeyClient {
+    const caller = { name, isRetry };
     return {
       ping: () => client.ping(),
       scanPage: (options) => client.scanPage(options),
@@ -42,18 +50,18 @@ export class StaleReads {
         if ('success' in request && !request.compare?.length)
           return this.#record(
             request.success ?? [],
-            isRetry,
+            caller,
             () => client.txn(request),
             ({ results }) => results,
           );
-        const write = this.#begin({ key: null, value: null });
+        const write = this.#begin(name, { key: null, value: null });
         return client.txn(request).catch((error: unknown) => this.#fail([write], error));
       },
       run: (operation, options) => {
         if (options?.consistency === 'stale') return client.run(operation, options);
         return this.#record(
           [operation],
-          isRetry,
+          caller,
           () => client.run(operation),
           (result) => [result],
         );
@@ -64,11 +72,13 @@ export class StaleReads {
   /** Records one request, all of whose operations run. */
   async #record<Reply extends { receipt: Receipt }>(
     operations: readonly TransactionOperation[],
-    isRetry: boolean,
+    { name, isRetry }: Caller,
     send: () => Promise<Reply>,
     resultsOf: (reply: Reply) => readonly TransactionResult[],
   ): Promise<Reply> {
-    const writes = operations.map((each) => (isRead(each.command) ? null : this.#begin(effectOf(each))));
+    const writes = operations.map((each) =>
+      isRead(each.command) ? null : this.#begin(name, effectOf(each)),
+    );
     const start = ++this.#position;
     const reply = await send().catch((error: unknown) => this.#fail(writes, error));
     for (const [at, result] of resultsOf(reply).entries()) {
@@ -77,17 +87,21 @@ export class StaleReads {
       if (!isRetry && write && write.value !== null) write.end = ++this.#position;
       if (operation?.command !== 'get') continue;
       const value = result.revision === null ? NIL : shownValue(result.value);
-      this.#checkRead({ key: shownKey(operation.key), value, start }, `n${reply.receipt.nodeId}`);
+      this.#checkRead(
+        { client: name, key: shownKey(operation.key), value, start },
+        `n${reply.receipt.nodeId}`,
+      );
     }
     return reply;
   }
 
   forget(): void {
     this.#writes = [];
+    this.#position = 0;
   }
 
-  #begin(effect: Pick<Write, 'key' | 'value'>): Write {
-    const write = { ...effect, start: ++this.#position, end: Number.POSITIVE_INFINITY };
+  #begin(client: string, effect: Pick<Write, 'key' | 'value'>): Write {
+    const write = { ...effect, client, start: ++this.#position, end: Number.POSITIVE_INFINITY };
     this.#writes.push(write);
     return write;
   }
@@ -100,7 +114,10 @@ export class StaleReads {
   }
 
   /** A read is stale if every write that can explain its value had ended before an acknowledged write began. */
-  #checkRead({ key, value, start }: { key: string; value: string; start: number }, node: string): void {
+  #checkRead(
+    { client, key, value, start }: { client: string; key: string; value: string; start: number },
+    node: string,
+  ): void {
     const writes = this.#writes.filter((write) => write.key === null || write.key === key);
     const sources = writes.filter((write) => write.value === null || write.value === value);
     // A client outside the console has written this value.
@@ -109,9 +126,18 @@ export class StaleReads {
       (write) => write.end < start && sources.every(({ end }) => end < write.start),
     );
     if (missed === undefined) return;
-    const command = missed.value === NIL ? `delete ${key}` : `set ${key} ${missed.value}`;
+    const commandOf = (write: Write): string =>
+      write.value === NIL ? `delete ${key}` : `set ${key} ${write.value}`;
+    const command = commandOf(missed);
+    const proof = [...sources.slice(-1), missed].map((write) => ({
+      client: write.client,
+      words: commandOf(write),
+      from: write.start,
+      to: write.end,
+    }));
     this.#onFound(
       `stale read: ${node} returned ${value} for get ${key}, but ${command} was acknowledged before the read began`,
+      [...proof, { client, words: `get ${key} → ${value}`, from: start, to: ++this.#position }],
     );
   }
 }

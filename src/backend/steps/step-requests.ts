@@ -3,6 +3,7 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
+import { clientOf } from '../../shared/console/client-name.ts';
 import { isStaleRead, readsOnly } from '../../shared/console/command-table.ts';
 import { prefixesOf, withoutPrefixes } from '../../shared/console/line.ts';
 import type { NodeTarget } from '../../shared/console/node-target.ts';
@@ -19,7 +20,7 @@ export interface StepRequestsOptions extends StaleGetOptions {
   requests: PendingRequests;
   writes: WriteTracker | undefined;
   /** Returns a client whose replies the checkers see. */
-  observe: (client: KeyClient, isRetry: boolean) => KeyClient;
+  observe: (client: KeyClient, isRetry: boolean, name?: string) => KeyClient;
 }
 
 interface Attempt {
@@ -97,7 +98,7 @@ export class StepRequests {
         line,
         (connection) => {
           if (identity !== null) connection.identifyWrites(identity);
-          return keyReply(observe(connection, isRetry), command, {
+          return keyReply(observe(connection, isRetry, clientOf(command)), command, {
             view,
             writes,
             acknowledged,

@@ -29,7 +29,7 @@ function colourOf({ isWitness, outcome, isWrite, missed }: LaneOperation): strin
   if (isWitness) return 'bad';
   if (outcome === 'failed') return 'faint';
   if (outcome === 'unknown' || missed) return 'warn';
-  return isWrite ? 'good' : 'accent';
+  return isWrite === false ? 'accent' : 'good';
 }
 
 function groundShapes({ lanes, markers, left, right, size, orderY, bottom }: LaneLayout): Shape[] {
@@ -57,7 +57,6 @@ function groundShapes({ lanes, markers, left, right, size, orderY, bottom }: Lan
   return [...lanes.map(({ y }) => line(y)), ...order, ...crossings];
 }
 
-/** The outline comes last, so that a selection can follow it. */
 export function barShapes(placed: PlacedOperation, { right, size }: LaneLayout): Shape[] {
   const { operation, from, to = right, top, bottom } = placed;
   const colour = colourOf(operation);

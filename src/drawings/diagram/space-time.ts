@@ -26,6 +26,8 @@ export interface SpaceTime {
   /** What can be pointed at. */
   arrows: readonly Arrow[];
   bars: readonly Bar[];
+  /** Distances show only the order of events. */
+  isUnscaled?: true;
 }
 
 /** Of a diagram that is saved, in pixels. */

@@ -117,9 +117,8 @@ test('the page of a checked history opens at what no order explains', async ({ p
     await expect(page.getByTestId('verdict')).toContainText(/violation key "x": .* cannot be linearized/);
     const drawing = page.getByTestId('messages');
     await expect(drawing).toHaveAttribute('data-count', '2');
-    const { width = 0 } = (await drawing.boundingBox()) ?? {};
-    // The read is in the second row, on the right.
-    await drawing.click({ position: { x: width * 0.8, y: 76 } });
+    await drawing.press('ArrowRight');
+    await drawing.press('ArrowRight');
     await expect(page.getByTestId('message')).toContainText('b: get x → null');
   } finally {
     await rm(folder, { recursive: true, force: true });

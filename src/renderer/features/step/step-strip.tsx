@@ -21,6 +21,7 @@ import { messageTitle } from '../../model/text/held-messages.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { liarsIn } from '../../model/why/lying-disks.ts';
 import { useLessonHeadline } from './use-lesson-headline.ts';
+import { WitnessLanes } from './witness-lanes.tsx';
 
 export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView['nodes'] }) {
   const { outcomes, rules, violations } = step;
@@ -133,9 +134,10 @@ function ViolationList({ violations, onClose }: Pick<StepView, 'violations'> & {
     <InInspector title="Safety violations" onClose={onClose}>
       <ol className="selectable grid gap-2.5">
         {violations.map((violation) => (
-          <li key={`${violation.rule} ${violation.message}`}>
+          <li key={`${violation.rule} ${violation.message}`} className="min-w-0">
             <p className="eyebrow">{violation.rule}</p>
             <p className="text-bad">{violation.message}</p>
+            {violation.operations && <WitnessLanes operations={violation.operations} />}
             <p>
               <Cause {...violation} />
             </p>

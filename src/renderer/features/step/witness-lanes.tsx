@@ -1,0 +1,39 @@
+// Draws the operations that prove a violation of linearizability in a sandbox, in the clients' lanes.
+import { useMemo } from 'react';
+import type { ViolatingOperation } from '../../../../engine/protocol/control/stepping.ts';
+import { type LaneLayout, layOutLanes } from '../../../drawings/clients/lane-layout.ts';
+import { plainHistory } from '../../../drawings/clients/lane-model.ts';
+import { laneShapes } from '../../../drawings/clients/lane-shapes.ts';
+import { paintShapes, textWidth } from '../../components/paint-shapes.ts';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { useCanvas } from '../../hooks/use-canvas.ts';
+import { useSize } from '../../hooks/use-size.ts';
+
+const FRAME = { height: 200, fontSize: 12, measure: textWidth };
+const [WIDTH_STEP_PX, WIDTH_PX_MAX] = [20, 2000];
+
+/** The drawing scrolls if the operations need more than the given width. */
+function layOut(witnesses: readonly ViolatingOperation[], widthMin: number): LaneLayout & { width: number } {
+  const history = plainHistory(witnesses.map((each) => ({ ...each, outcome: 'ok', isWitness: true })));
+  for (let width = widthMin; ; width += WIDTH_STEP_PX) {
+    const layout = layOutLanes(history, { ...FRAME, width });
+    if (layout.operations.length === witnesses.length || width >= WIDTH_PX_MAX) return { ...layout, width };
+  }
+}
+
+export function WitnessLanes({ operations }: { operations: readonly ViolatingOperation[] }) {
+  const { ref, size } = useSize<HTMLDivElement>();
+  const layout = useMemo(() => layOut(operations, size.width), [operations, size.width]);
+  const drawn = { width: layout.width, height: Math.ceil(layout.bottom) };
+  const canvas = useCanvas(drawn, (brush, colour) =>
+    paintShapes(brush, colour, laneShapes(layout, textWidth)),
+  );
+  const label = operations.map(({ client, words }) => `${client}: ${words}`).join(', then ');
+  return (
+    <div ref={ref} className="-mx-4 my-2" data-testid="witness-lanes">
+      <ScrollRegion label="The operations that prove the violation" className="overflow-x-auto">
+        <canvas ref={canvas} className="max-w-none" style={drawn} role="img" aria-label={label} />
+      </ScrollRegion>
+    </div>
+  );
+}
