@@ -67,6 +67,8 @@ export interface TypedWrite {
   keyCount: number;
   /** The shortened value. It is never recorded. */
   value?: string;
+  /** A named client has sent it, so it is also in that client's lane. */
+  isNamed?: true;
   sentAt: number;
   /** The client first had to open a session, which is an entry of its own. `endedAt` is null until it is open. */
   sessionWait?: { endedAt: number | null };

@@ -28,7 +28,7 @@ import type { NamedClients } from './named-clients.ts';
 import { needlessStart, performLine, replyTo, succeeded } from './replies.ts';
 import { boundedShownKeys } from './shown-keys.ts';
 import { answerStaleGet, type StaleGetOptions } from './stale-get.ts';
-import { trackKeyCommand, trackRedisCommand } from './tracked-commands.ts';
+import { trackKeyCommand, trackRedisCommand, writesOfClient } from './tracked-commands.ts';
 import type { WriteTracker } from './write-tracker.ts';
 
 /** The deadline of a command that waits until a signal aborts. Timers do not accept an infinite delay. */
@@ -123,8 +123,8 @@ export class PanelConsole {
     return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId };
   }
 
-  #keys({ client, until }: Sender, command: KeyCommand): Promise<ConsoleReply> {
-    return keyReply(until ? withDeadline(client, ONE_DAY_MS) : client, command, this.#options);
+  #keys({ client, name, until }: Sender, command: KeyCommand): Promise<ConsoleReply> {
+    return keyReply(until ? withDeadline(client, ONE_DAY_MS) : client, command, { ...this.#options, name });
   }
 
   async #at(
@@ -136,7 +136,7 @@ export class PanelConsole {
     const close = (): void => client.close();
     until?.addEventListener('abort', close);
     try {
-      return await this.#keys({ client, until }, command);
+      return await this.#keys({ client, name, until }, command);
     } finally {
       until?.removeEventListener('abort', close);
       close();
@@ -154,9 +154,10 @@ export class PanelConsole {
       answerRedisCommand(pinned ?? client(), argv, (address) =>
         sendRedis(address, argv, { name, traceId, until }),
       );
-    return replyOf(() => trackRedisCommand(writes, argv, answer), this.#options).finally(() =>
-      pinned?.close(),
-    );
+    return replyOf(
+      () => trackRedisCommand(writesOfClient(writes, name), argv, answer),
+      this.#options,
+    ).finally(() => pinned?.close());
   }
 
   async #other(
@@ -182,7 +183,10 @@ export class PanelConsole {
   }
 }
 
-type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes' | 'acknowledged'> & { isStepping?: true };
+type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes' | 'acknowledged'> & {
+  isStepping?: true;
+  name?: string | undefined;
+};
 
 /** Executes a key command. An error of the cluster becomes a reply. */
 export function keyReply(
@@ -192,7 +196,10 @@ export function keyReply(
 ): Promise<ConsoleReply> {
   const [staleGet] = command.type === 'operations' && command.isStale ? command.operations : [];
   if (staleGet !== undefined) return replyOf(() => answerStaleGet(client, staleGet, options), options);
-  return replyOf(() => trackKeyCommand(options.writes, client, command), options);
+  return replyOf(
+    () => trackKeyCommand(writesOfClient(options.writes, options.name), client, command),
+    options,
+  );
 }
 
 async function replyOf(

@@ -13,9 +13,20 @@ import type { WriteLabel, WriteTracker } from './write-tracker.ts';
 
 const SHOWN_CHARS_MAX = 40;
 
+type WriteStarter = Pick<WriteTracker, 'begin'>;
+
+/** Returns a starter that marks the writes of a named client. */
+export function writesOfClient(
+  writes: WriteTracker | undefined,
+  name: string | undefined,
+): WriteStarter | undefined {
+  if (writes === undefined || name === undefined) return writes;
+  return { begin: (label, key) => writes.begin({ ...label, isNamed: true }, key) };
+}
+
 /** Of several separate requests, it tracks the last write. */
 export async function trackKeyCommand(
-  writes: WriteTracker | undefined,
+  writes: WriteStarter | undefined,
   client: KeyClient,
   command: KeyCommand,
 ): Promise<Answer> {
@@ -56,7 +67,7 @@ export async function trackKeyCommand(
 
 /** A reply of the Redis protocol has no log position, so only the node's report gives it. */
 export async function trackRedisCommand(
-  writes: WriteTracker | undefined,
+  writes: WriteStarter | undefined,
   argv: readonly string[],
   send: (traceId?: number) => Promise<Answer>,
 ): Promise<Answer> {

@@ -27,7 +27,7 @@ const TIMES_WAIT_MS_MAX = 500;
 /** Other errors can be the result of a committed entry. */
 const REJECTION_CODES: readonly string[] = ['NOT_LEADER', 'UNAVAILABLE', 'NO_SPACE'];
 
-export type WriteLabel = Pick<TypedWrite, 'command' | 'key' | 'keyCount' | 'value'>;
+export type WriteLabel = Pick<TypedWrite, 'command' | 'key' | 'keyCount' | 'value' | 'isNamed'>;
 
 interface Recorder {
   add(item: ClusterItem): void;

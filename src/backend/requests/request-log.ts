@@ -208,7 +208,7 @@ export class RequestLog {
     const { entry, read, isStale } = row.request;
     const position = entry ?? (isStale ? undefined : read);
     if (position === undefined || row.unfollow !== undefined) return;
-    row.unfollow = this.#entries.follow(position, (fate, { nodeId, raft }) => {
+    row.unfollow = this.#entries.follow(position, (fate, { nodeId, raft, at: reportedAt }) => {
       if (fate === undefined) return;
       const { request } = row;
       if (request.entry !== undefined && request.entry.fate === undefined)
@@ -217,7 +217,10 @@ export class RequestLog {
       if (fate === 'committed' && raft.role !== 'leader') return;
       row.unfollow?.();
       if (fate === 'committed' && (nodeId !== request.node || request.committedAt === undefined))
-        void this.#entries.commitTimeOn(nodeId, position).then((at) => this.#takeCommitTime(row, at));
+        // A restarted leader has no times of its earlier entries, so its status is the first report of a write's commit.
+        void this.#entries
+          .commitTimeOn(nodeId, position)
+          .then((at) => this.#takeCommitTime(row, at ?? (entry && reportedAt)));
     });
   }
 

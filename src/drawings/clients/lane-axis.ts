@@ -50,7 +50,8 @@ export function placeMoments(
     }
     const { operation, part } = moment;
     // A read of an index that was already committed takes effect at its start.
-    if (part !== 'effect' || moment.at !== operation.from) x += stepPx;
+    if (part !== 'effect' || moment.at !== operation.from || axis.operations.get(operation)?.from !== x)
+      x += stepPx;
     const place = axis.operations.get(operation) ?? { from: x };
     if (part === 'to') x = Math.max(x, place.from + barPx(operation));
     else if (part !== 'from' && moment.at > operation.from)
@@ -65,11 +66,11 @@ export function placeMoments(
 
 /** `rank` orders the moments that have the same time: a read follows the write that it saw. */
 function momentsOf(operation: LaneOperation): Moment[] {
-  const { from, to, effectAt, releasedAt, isWrite } = operation;
+  const { from, to, effectAt, releasedAt, isWrite, index = 0 } = operation;
   const moments: Moment[] = [{ at: from, rank: 1, operation, part: 'from' }];
   if (releasedAt !== undefined) moments.push({ at: releasedAt, rank: 2, operation, part: 'release' });
   if (effectAt !== undefined)
-    moments.push({ at: effectAt, rank: isWrite ? 3 : 4, operation, part: 'effect' });
-  if (to !== null) moments.push({ at: to, rank: 5, operation, part: 'to' });
+    moments.push({ at: effectAt, rank: 3 + index + (isWrite ? 0 : 0.5), operation, part: 'effect' });
+  if (to !== null) moments.push({ at: to, rank: Number.MAX_SAFE_INTEGER, operation, part: 'to' });
   return moments;
 }

@@ -1,6 +1,7 @@
 // Chooses the lanes, the operations and the text size that fit into a frame, and gives each its place.
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { LaneFrame } from '../diagram/election-diagram.ts';
+import { barLines } from './bar-text.ts';
 import { type LaneAxis, type OperationPlace, placeMoments } from './lane-axis.ts';
 import type { LaneHistory, LaneMarker, LaneOperation } from './lane-model.ts';
 import { byName } from './request-lanes.ts';
@@ -16,8 +17,8 @@ export interface PlacedOperation extends OperationPlace {
 export interface LaneLayout {
   /** The size of the bars' text, in pixels. */
   size: number;
-  /** Whether a bar has its detail on a second line. */
-  isTall: boolean;
+  /** The lines of text in a bar. */
+  lineCount: number;
   /** The ends of the time axis. */
   left: number;
   right: number;
@@ -35,7 +36,7 @@ export const EM = {
   padding: 0.5,
   detail: 0.88,
   bar: 1.75,
-  tallBar: 2.85,
+  line: 1.13,
   gap: 0.65,
   markers: 1.4,
   order: 1.5,
@@ -49,7 +50,7 @@ const ITEMS_MAX = 120;
 const STRETCH_MAX = 1.35;
 
 type Item = LaneOperation | LaneMarker;
-type Style = Pick<LaneLayout, 'size' | 'isTall'>;
+type Style = Pick<LaneLayout, 'size' | 'lineCount'>;
 
 /** Uses the largest text with which the most operations fit. */
 export function layOutLanes(history: LaneHistory, frame: ClientsFrame): LaneLayout {
@@ -61,8 +62,8 @@ export function layOutLanes(history: LaneHistory, frame: ClientsFrame): LaneLayo
     ...history.operations.filter(({ client }) => clients.includes(client)),
     ...markers,
   ]);
-  const styles = [true, false].flatMap((isTall) =>
-    SCALES.map((scale) => ({ size: scale * fontSize, isTall })),
+  const styles = SCALES.flatMap((scale) =>
+    [2, 3, 1].map((lineCount) => ({ size: scale * fontSize, lineCount })),
   );
   const attempt = (count: number, style: Style): LaneLayout | null =>
     place(items.slice(0, count), clients, style, frame);
@@ -73,7 +74,7 @@ export function layOutLanes(history: LaneHistory, frame: ClientsFrame): LaneLayo
     const layout = count > 0 && attempt(count, style);
     if (layout) return layout;
   }
-  return arrange(items.slice(0, 1), clients, { size: fontSize, isTall: false }, frame).layout;
+  return arrange(items.slice(0, 1), clients, { size: fontSize, lineCount: 1 }, frame).layout;
 }
 
 /** The proof of a violation comes first, and then the newest. A missed write comes with its read. */
@@ -81,10 +82,11 @@ function byImportance(items: readonly Item[]): Item[] {
   const weight = (item: Item): number =>
     'at' in item ? 0 : item.isWitness ? 2 : Number(item.isPinned === true);
   const witnessEnd = Math.max(...items.flatMap((item) => (weight(item) === 2 ? lastTime(item) : [])));
-  // What follows a violation does not explain it.
-  const relevant = Number.isFinite(witnessEnd)
-    ? items.filter((item) => ('at' in item ? item.at : item.from) <= witnessEnd || weight(item) > 0)
-    : items;
+  // What follows a violation does not explain it, unless the user has typed it.
+  const relevant =
+    Number.isFinite(witnessEnd) && !items.some((item) => weight(item) === 1)
+      ? items.filter((item) => ('at' in item ? item.at : item.from) <= witnessEnd || weight(item) > 0)
+      : items;
   const sorted = relevant.toSorted((a, b) => weight(b) - weight(a) || lastTime(b) - lastTime(a));
   const withMissed = sorted
     .slice(0, ITEMS_MAX)
@@ -104,7 +106,7 @@ function place(items: Item[], clients: string[], style: Style, frame: ClientsFra
 }
 
 function arrange(items: Item[], clients: string[], style: Style, { width, height, measure }: ClientsFrame) {
-  const { size, isTall } = style;
+  const { size, lineCount } = style;
   const labels = clients.map((client) => shortened(client, NAME_CHARS_MAX));
   const left = Math.max(...[...labels, ORDER_LABEL].map((label) => measure(label, size))) * 1.08 + 2.6 * size;
   const right = width - 1.2 * size;
@@ -113,13 +115,13 @@ function arrange(items: Item[], clients: string[], style: Style, { width, height
   const axis = placeMoments(
     operations,
     items.flatMap((item) => ('at' in item ? item : [])),
-    { stepPx: 0.75 * size, barPx, labelPx: ({ text }) => measure(text, size * EM.detail) + size },
+    { stepPx: 0.6 * size, barPx, labelPx: ({ text }) => measure(text, size * EM.detail) + size },
   );
   const stretch = Math.min(STRETCH_MAX, (right - left) / Math.max(1, axis.width));
   const rows = clients.map((client) => rowsOf(client, axis));
   const rowCount = rows.reduce((sum, own) => sum + own.length, 0);
   const [barHeight, head] = [
-    size * (isTall ? EM.tallBar : EM.bar),
+    size * (EM.bar + (lineCount - 1) * EM.line),
     size * (axis.markers.size > 0 ? EM.markers : 0),
   ];
   const spare = height - head - rowCount * (barHeight + size * EM.gap);
@@ -146,22 +148,24 @@ function arrange(items: Item[], clients: string[], style: Style, { width, height
   });
   const orderY = hasOrder ? y + gap / 2 + size : null;
   const markers = [...axis.markers].map(([marker, x]) => ({ ...marker, x: xOf(x) }));
-  const bottom = (orderY ?? y) + size / 2;
+  const bottom = (orderY ?? y) + 0.45 * size;
   const layout = { ...style, left, right, lanes, operations: placed, markers, orderY, bottom };
   return { layout, fits: stretch >= 1 && spare >= 0 };
 }
 
 function barWidth(
-  { words, note, detail }: LaneOperation,
-  { size, isTall }: Style,
+  operation: LaneOperation,
+  { size, lineCount }: Style,
   measure: ClientsFrame['measure'],
-) {
-  const first = measure(words, size);
-  const second = [note, detail].reduce(
-    (sum, text) => sum + (text ? measure(text, size * EM.detail) + size * EM.padding : 0),
-    0,
+): number {
+  const widths = barLines(operation, lineCount).map((line) =>
+    line.reduce(
+      (sum, { kind, text }) =>
+        sum + measure(text, kind === 'words' ? size : size * EM.detail) + size * EM.padding,
+      0,
+    ),
   );
-  return (isTall ? Math.max(first, second - size * EM.padding) : first + second) + 2 * size * EM.padding;
+  return Math.max(...widths) + size * EM.padding;
 }
 
 /** Operations of one client that overlap, as those of several connections do, get a row each. */

@@ -10,6 +10,8 @@ export interface LaneOperation extends Omit<ClientOperation, 'untold'> {
   description?: string | undefined;
   /** When the operation took effect. Absent unless a node has reported it. */
   effectAt?: number | undefined;
+  /** The log index that the operation wrote or read. It orders the marks that have the same time. */
+  index?: number | undefined;
   /** When a fault released the request that it had held. */
   releasedAt?: number | undefined;
   isWrite?: boolean | undefined;

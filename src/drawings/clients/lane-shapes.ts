@@ -1,5 +1,6 @@
 // Draws the clients' lanes: a bar from each request to its reply, and a mark where the operation took effect.
 import { rectangle, type Shape } from '../diagram/drawing.ts';
+import { barLines } from './bar-text.ts';
 import { type ClientsFrame, EM, type LaneLayout, ORDER_LABEL, type PlacedOperation } from './lane-layout.ts';
 import type { LaneOperation } from './lane-model.ts';
 
@@ -91,25 +92,23 @@ function textShapes(
   layout: LaneLayout,
   measure: Measure,
 ): Shape[] {
-  const { size, isTall } = layout;
-  const { words, note, detail, outcome, isWitness } = operation;
-  const [padding, small] = [size * EM.padding, size * EM.detail];
-  const y = top + 0.8 * size;
-  const text = { kind: 'text', hasOutline: false } as const;
-  const shapes: Shape[] = [
-    { ...text, x: from + padding, y, text: words, colour: outcome === 'failed' ? 'dim' : 'text', size },
-  ];
-  let x = from + padding + (isTall ? 0 : measure(words, size) + padding);
-  const noteColour = isWitness ? 'bad' : outcome === 'failed' ? 'dim' : 'warn';
-  for (const [part, colour] of [
-    [note, noteColour],
-    [detail, 'dim'],
-  ] as const) {
-    if (!part) continue;
-    shapes.push({ ...text, x, y: isTall ? y + 1.13 * size : y, text: part, colour, size: small });
-    x += measure(part, small) + padding;
-  }
-  return shapes;
+  const { outcome, isWitness } = operation;
+  const isFailed = outcome === 'failed';
+  const colours = {
+    words: isFailed ? 'dim' : 'text',
+    note: isWitness ? 'bad' : isFailed ? 'dim' : 'warn',
+    detail: 'dim',
+  };
+  const padding = layout.size * EM.padding;
+  return barLines(operation, layout.lineCount).flatMap((line, position) => {
+    const y = top + (0.8 + position * EM.line) * layout.size;
+    let end = from;
+    return line.map(({ kind, text }): Shape => {
+      const [x, size] = [end + padding, layout.size * (kind === 'words' ? 1 : EM.detail)];
+      end = x + measure(text, size);
+      return { kind: 'text', x, y, text, colour: colours[kind], size, hasOutline: false };
+    });
+  });
 }
 
 function diamond(x: number, y: number, radius: number): number[] {

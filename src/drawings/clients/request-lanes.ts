@@ -40,6 +40,7 @@ export function requestLanes(
       to: (reply ?? noReply)?.at ?? null,
       outcome: !isAnswered ? 'unknown' : reply.kind === 'ok' ? 'ok' : 'failed',
       effectAt: times.get(request),
+      index: (request.entry ?? request.read)?.index,
       releasedAt: fault?.releasedAt,
       isWitness: witnesses.some((witness) => isWitnessed(request, witness)),
       isPinned: request === lastTyped,
@@ -93,7 +94,7 @@ function laneNames(requests: readonly ClientRequest[]): Map<string, string> {
   const connections = new Map(requests.map(({ id, connection }) => [id, connection]));
   const lanes = new Map<string, string>();
   for (const { connection, repeatOf } of requests) {
-    const first = connections.get(repeatOf ?? 0) ?? connection;
+    const first = (repeatOf === undefined ? undefined : connections.get(repeatOf)) ?? connection;
     if (!lanes.has(connection)) lanes.set(connection, lanes.get(first) ?? first);
   }
   return lanes;

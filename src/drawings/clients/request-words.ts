@@ -3,7 +3,9 @@ import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import { type ClientRequest, isInDoubt } from '../../analysis/model/client-request.ts';
 import { NOT_RECORDED } from '../../analysis/recording/private-replies.ts';
 
-const COMMAND_CHARS_MAX = 44;
+const COMMAND_CHARS_MAX = 64;
+/** The duration of a faster operation is noise. */
+const SHOWN_MS_MIN = 20;
 const RESULT_CHARS_MAX = 24;
 const QUOTED_TEXT = /"(?:[^"\\]|\\.)*"/g;
 const PLAIN_WORD = /^"[\w:./@#+-]+"$/;
@@ -12,11 +14,27 @@ const PLAIN_WORD = /^"[\w:./@#+-]+"$/;
 export function requestWords(request: ClientRequest): string {
   const { text, reply } = request;
   const command = withoutQuotes(text)
-    .replace(/^(set \S+) = /, '$1 ')
-    .replace(/^(incr \S+) by 1$/, '$1');
+    .replace(/^txn (?:then )?/, '')
+    .replace(/(\bset \S+) = /g, '$1 ')
+    .replace(/(\bincr \S+) by 1\b/g, '$1')
+    .replace(/, expires in (\d+) ms/g, (_, ms: string) => ` TTL ${ttlText(Number(ms))}`);
   const words = shortened(command, COMMAND_CHARS_MAX);
-  if (reply?.kind !== 'ok' || isInDoubt(request) || reply.text === NOT_RECORDED) return words;
+  if (reply?.kind !== 'ok' || isInDoubt(request) || isUnmet(request) || reply.text === NOT_RECORDED)
+    return words;
   return `${words} → ${shortened(resultOf(request, reply.text), RESULT_CHARS_MAX)}`;
+}
+
+function ttlText(ms: number): string {
+  if (ms % 3_600_000 === 0) return `${ms / 3_600_000} h`;
+  return ms % 1000 === 0 ? `${ms / 1000} s` : `${ms} ms`;
+}
+
+/** Returns whether the reply to a conditional write says that its condition did not hold. */
+function isUnmet({ command, reply }: ClientRequest): boolean {
+  return (
+    ['set', 'cas', 'txn'].includes(command) &&
+    /^"(?:success|succeeded|written)":false/.test(reply?.text ?? '')
+  );
 }
 
 /** Reduces the fields of a JSON reply to its value, or else to its success. */
@@ -35,7 +53,8 @@ function withoutQuotes(text: string): string {
 export function requestDetail({ node, at, reply, fault }: ClientRequest): string {
   if (reply === undefined || fault !== undefined) return `n${node}`;
   const ms = reply.at - at;
-  const duration = ms < 1 ? '<1 ms' : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+  if (ms < SHOWN_MS_MIN) return `n${node}`;
+  const duration = ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
   return `n${node}, ${duration}`;
 }
 
@@ -43,8 +62,9 @@ export function requestNote(request: ClientRequest): string | undefined {
   const { isStale, repeatOf, appliedAs, entry } = request;
   const notes = [
     isStale && 'stale read',
-    appliedAs !== undefined ? 'retry, deduplicated' : repeatOf !== undefined && 'retry',
+    appliedAs !== undefined ? 'deduplicated retry' : repeatOf !== undefined && 'retry',
     endNote(request),
+    isUnmet(request) && !isInDoubt(request) && 'condition failed',
     entry?.fate === 'replaced' && 'never committed',
   ];
   return notes.filter(Boolean).join(', ') || undefined;

@@ -48,7 +48,7 @@ export function chooseSubject(
     ...processActions(feed),
     ...corruptions.map(({ at }): Action => ({ kind: 'logs', at })),
     ...memberChanges.map(({ from }): Action => ({ kind: 'logs', at: from })),
-    ...writes.map(({ sentAt }): Action => ({ kind: 'write', at: sentAt })),
+    ...writes.filter(({ isNamed }) => !isNamed).map(({ sentAt }): Action => ({ kind: 'write', at: sentAt })),
   ].reduce((latest, each) => (each.at >= latest.at ? each : latest), LAUNCH);
 
   const requested = LESSON_SUBJECTS[lesson?.show?.view ?? ''];
@@ -57,7 +57,8 @@ export function chooseSubject(
   if (lesson?.show && requested && !isAfterLesson) return choiceOf(requested, lesson.show.at);
 
   // The lanes show faults and elections themselves, so they stay until a write without a client's name.
-  if (namedRequests !== undefined && writes.every(({ sentAt }) => sentAt <= namedRequests.lastAt))
+  const unnamedAt = writes.findLast(({ isNamed }) => !isNamed)?.sentAt ?? 0;
+  if (namedRequests !== undefined && namedRequests.lastAt > unnamedAt)
     return choiceOf('clients', namedRequests.lastAt);
 
   // A leader keeps its role when only disks block the commit.

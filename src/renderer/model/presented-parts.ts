@@ -31,9 +31,15 @@ const NODES_PX = 212;
 /** The height that a drawing needs for its title and captions, and for each node. */
 const [DRAWING_TEXT_PX, DRAWING_ROW_PX] = [48, 26];
 
+/** Three clients' lanes with two lines of text, their legend and their markers fit into this height. */
+const LANES_PX = 165;
+
 export function presentedParts(step: PresentedStep): PresentedParts {
   const { isSandbox, isInspecting, nodeCount, heightPx } = step;
   if (isSandbox) return { hasNodes: true, drawing: 'beside', charts: null };
+  // The clients' lanes need the whole width.
+  if (step.isOverview && step.view === 'clients')
+    return { hasNodes: !isInspecting && heightPx >= NODES_PX + LANES_PX, drawing: 'below', charts: null };
   const subject = subjectOf(step);
   const fitsBelow = heightPx >= NODES_PX + DRAWING_TEXT_PX + nodeCount * DRAWING_ROW_PX;
   if (isInspecting) {
@@ -45,6 +51,6 @@ export function presentedParts(step: PresentedStep): PresentedParts {
 }
 
 function subjectOf({ view, isOverview }: PresentedStep): StepSubject {
-  if (!isOverview || view === 'log' || view === 'write' || view === 'clients') return 'drawing';
+  if (!isOverview || view === 'log' || view === 'write') return 'drawing';
   return view === 'metrics' ? 'charts' : 'stage';
 }

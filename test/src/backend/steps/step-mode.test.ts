@@ -112,6 +112,9 @@ describe('a sandbox', () => {
         rule: 'linearizable',
         message:
           'stale read: n1 returned "old" for get x, but set x "new" was acknowledged before the read began',
+        operations: ['set x "old"', 'set x "new"', 'get x → "old"'].map((words) =>
+          expect.objectContaining({ client: 'client', words }),
+        ),
         allowedBy: ['read-confirmation'],
       },
     ]);

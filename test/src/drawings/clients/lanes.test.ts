@@ -6,6 +6,8 @@ import { CLIENT_FAULTS } from '../../../../engine/protocol/control/client-fault.
 import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
 import { layOutLanes } from '../../../../src/drawings/clients/lane-layout.ts';
 import { requestLanes } from '../../../../src/drawings/clients/request-lanes.ts';
+import { electionContext } from '../../../../src/drawings/election/current-election.ts';
+import { chooseSubject } from '../../../../src/drawings/overview/subject.ts';
 import { TapeIndex } from '../../../../src/playback/recording-index.ts';
 import { RequestMirror } from '../../../../src/shared/requests/request-mirror.ts';
 import { recordingContent } from '../../../../src/testing/save-recording.ts';
@@ -114,21 +116,24 @@ test.each(seedsFrom(SEED, 3 * VOLUME))('seed %i', { timeout: 120_000 }, (seed) =
 test('a stale read points to the write that it missed, and a recording has both without their values', () =>
   onCluster(1, async () => {
     const follower = `n${nodeIds().find((nodeId) => nodeId !== leaderId())}`;
-    await run('alice: set x first');
+    await run('alice: set x apple');
     await sleep(500);
-    for (const line of [`partition ${follower}`, 'alice: set x second', 'alice: set y other'])
+    for (const line of [`partition ${follower}`, 'alice: set x pear', 'alice: set y other']) {
       await run(line);
+      await sleep(10);
+    }
     await run(`bob: at ${follower} get x --stale`);
     await sleep(500);
     const requests = await readRequests();
     const read = requestLanes(requests, LIVE).operations.at(-1);
-    expect(read).toMatchObject({ words: 'get x → first', note: 'stale read', isWitness: false });
-    expect(read.missed.words).toBe('set x second → OK');
-    const before = requestLanes(requests, { ...LIVE, to: read.missed.from }).operations.at(-1);
-    expect(before).toMatchObject({ words: 'set x second', to: null, effectAt: undefined });
+    expect(read).toMatchObject({ words: 'get x → apple', note: 'stale read', isWitness: false });
+    expect(chooseSubject(view, [], electionContext(view)).subject).toBe('clients');
+    expect(read.missed.words).toBe('set x pear → OK');
+    const before = requestLanes(requests, { ...LIVE, to: read.missed.from - 1 }).operations;
+    expect(before.map(({ words }) => words)).toEqual(['set x apple → OK']);
 
     const text = (await recordingContent(host, 'a.jsonl', { withRequests: true })).join('');
-    expect(text).not.toMatch(/x.{0,9}(first|second)|"(first|second)\\?"/);
+    expect(text).not.toMatch(/apple|\bpear/);
     const index = new TapeIndex(0, () => {});
     for (const row of text.trim().split('\n')) index.add(row);
     const range = { namedFrom: view.namedRequests.firstAt, to: null };
