@@ -5,7 +5,7 @@ import { type ByteString, textFromByteString } from '../../../engine/protocol/by
 import type { KeyTtl, NodeTtl } from '../../analysis/model/key-ttl.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { KeyCopies, KeyCopy } from '../../shared/key-view.ts';
-import type { AcknowledgedWrites } from '../recorder/acknowledged-writes.ts';
+import type { AcknowledgedWrites } from './acknowledged-writes.ts';
 
 export interface ExpiryTrackerOptions {
   acknowledged: Pick<AcknowledgedWrites, 'indexOf'>;

@@ -6,7 +6,7 @@ import type { Dial } from '../../../engine/client/dial.ts';
 import type { ClientOptions } from '../../../engine/client/options.ts';
 import { type SendRedis, sendRedis } from '../../../engine/client/redis-request.ts';
 import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
-import { NamedClients } from '../console/named-clients.ts';
+import { NamedClients } from './named-clients.ts';
 
 const CONSOLE_DEADLINE_MS = 10_000;
 /** Shorter, because only one node is asked. */

@@ -18,13 +18,13 @@ import { findTarget, type NodeTarget } from '../../shared/console/node-target.ts
 import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
+import type { NamedClients } from '../clients/named-clients.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Answer } from './console-keys.ts';
 import { isKeyCommand, type KeyClient, type KeyCommand, withDeadline } from './console-keys.ts';
 import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import { type ConsoleWatches, subjectOf } from './console-watches.ts';
-import type { NamedClients } from './named-clients.ts';
 import { needlessStart, performLine, replyTo, succeeded } from './replies.ts';
 import { boundedShownKeys } from './shown-keys.ts';
 import { answerStaleGet, type StaleGetOptions } from './stale-get.ts';
@@ -61,7 +61,7 @@ export type ClusterCommand = Exclude<
 /** The client that sends a command. */
 interface Sender {
   client: Client;
-  name?: string;
+  name?: string | undefined;
   /** Replaces the deadline: the command waits until the signal aborts. */
   until?: AbortSignal | undefined;
 }

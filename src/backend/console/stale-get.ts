@@ -5,7 +5,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { shownValue } from '../../shared/console/quoting.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
-import type { AcknowledgedWrites } from '../recorder/acknowledged-writes.ts';
+import type { AcknowledgedWrites } from '../clients/acknowledged-writes.ts';
 import type { Answer, KeyClient } from './console-keys.ts';
 import { shownByResult } from './shown-keys.ts';
 

@@ -1,5 +1,4 @@
 // The name with which a key command selects its client, as in `alice: get balance`.
-import type { ConsoleCommand } from './command.ts';
 
 /** The source of a regular expression that matches a name. */
 export const CLIENT_NAME = String.raw`[A-Za-z][\w-]{0,15}`;
@@ -12,6 +11,6 @@ export function clientNamedBy(word: { text: string; quoted: boolean } | undefine
 }
 
 /** Returns the client that sends a key command, or undefined if the command names none. */
-export function clientOf(command: ConsoleCommand | null): string | undefined {
-  return command !== null && 'clientName' in command ? command.clientName : undefined;
+export function clientOf(command: { type: string; clientName?: string } | null): string | undefined {
+  return command?.clientName;
 }

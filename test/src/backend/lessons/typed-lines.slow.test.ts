@@ -261,3 +261,15 @@ it('repeats a write that waited for a quorum, and restarts the same victim', asy
   expect(steps.flatMap((step) => step.do)).toEqual(lines);
   expect(steps.at(-1).do[steps.at(-1).background[0] - 1]).toBe('set a 3');
 });
+
+it('keeps the names of clients and stale reads, and replaces only the node after "at"', async () => {
+  const leader = `n${leaderId()}`;
+  await run(`${leader}: set ${leader} 1`);
+  await run(`bob: at ${leader} get ${leader} --stale`);
+  const text = await host.call('lesson:draft', undefined);
+  expect(parseLesson(text).steps.at(-1)).toMatchObject({
+    do: [`${leader}: set ${leader} 1`, `bob: at leader get ${leader} --stale`],
+    expect: ['answer "1"'],
+  });
+  expect(text).not.toContain('did not repeat');
+});
