@@ -13,7 +13,7 @@ import { makeFolder } from './make-folder.ts';
 /** A cache file is a CRC-32, its `delayMs` and V8's data. V8 itself does not verify the data, and can crash on damage. */
 const CHECKSUM_BYTES = 4;
 const HEADER_BYTES = 8;
-/** Each build and runtime has its own files. The oldest are deleted. */
+/** Each installation, build and runtime has its own files. The oldest are deleted. */
 export const CACHE_FILES_MAX = 16;
 const CACHE_FILE_NAME = /^[0-9a-f]{8}-[0-9a-f]{8}\.v8cache(\.\w+\.tmp)?$/;
 
@@ -58,8 +58,9 @@ export function loadBundle(path: string, directory = cacheDirectory(process.env)
     new Function(`return ${code}\n//# sourceURL=${pathToFileURL(path)}`)()(...parameters);
     return { ...module, isCached: false, saveCache: async () => {}, saveCacheAfter: () => {} };
   }
-  // V8 compares only the length of the source, so the name identifies the content.
-  const name = `${hex(crc32(source))}-${hex(crc32(runtimeIdentity()))}.v8cache`;
+  // V8 compares only the length of the source, so the name identifies the content. It also identifies the path, which V8
+  // stores in the data and shows in stack traces.
+  const name = `${hex(crc32(source, crc32(path)))}-${hex(crc32(runtimeIdentity()))}.v8cache`;
   const file = directory === null ? undefined : readCache(directory, name);
   const script = new Script(code, { filename: path, cachedData: file?.data });
   script.runInThisContext()(...parameters);
