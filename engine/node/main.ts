@@ -4,13 +4,16 @@ import { ExitCode } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { secretsOf } from '../protocol/control/secrets.ts';
 import { SPARE_FLAG } from '../protocol/control/spare.ts';
-import { openControlChannel } from './control/control-channel.ts';
+import { ParentProtocol } from '../replica/runtime/parent-protocol.ts';
+import type { NodeHost } from '../replica/runtime/running-node.ts';
+import { type ControlChannel, openControlChannel } from './control/control-channel.ts';
 import { FILE_TRIGGER_TOKENS } from './control/kill-token.ts';
-import { receiveArguments } from './control/receive-arguments.ts';
-import { fail, PROCESS_KILL_POINTS, protocolOn, readConfig, say, serveNode } from './control/serve-parent.ts';
-import { startNode } from './node.ts';
+import { fail, PROCESS_KILL_POINTS, readConfig, say, serveNode } from './control/serve-parent.ts';
+import { runSpare } from './control/spare-process.ts';
+import { type RunningNode, startNode, WHOLE_PROCESS } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
 import { exitOnInternalError } from './process/internal-errors.ts';
+import type { NodeScope } from './process/node-scope.ts';
 
 const TASK_FLAGS: readonly string[] = ['--corrupt-record', '--repair-logs', '--predict-recovery'];
 
@@ -52,12 +55,20 @@ async function main(): Promise<void> {
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
-  if (process.argv.includes(SPARE_FLAG)) await receiveArguments();
+  if (process.argv.includes(SPARE_FLAG)) await runSpare((scope) => serve(channel, scope), failToStart);
+  else await serve(channel);
+}
+
+/** Starts the node that the arguments describe. Only a spare process has a scope. */
+async function serve(channel: ControlChannel | null, scope?: NodeScope): Promise<RunningNode> {
   const { settings, isStepping, syncsEachEntry } = splitParentOptions(readConfig());
   const config = { ...(await configFrom(settings)), ...secretsOf(process.env) };
   installHostCodecs(config);
-  const protocol = protocolOn(channel);
-  const node = await startNode(config, {
+  const parts = scope ?? WHOLE_PROCESS;
+  const protocol = new ParentProtocol((message) => {
+    if (!scope?.isClosed) channel?.send(message);
+  }, parts.foregroundTimers);
+  const host: NodeHost = {
     ...protocol.callbacks(isStepping && channel !== null),
     syncsEachEntry: syncsEachEntry && channel !== null,
     fatal: fail,
@@ -68,7 +79,8 @@ async function main(): Promise<void> {
       info: (fields, message) => say('info', fields, message),
       warn: (fields, message) => say('warn', fields, message),
     },
-  });
+  };
+  const node = await startNode(config, host, parts);
   const end = (): void => {
     // `process.exit` waits for all file operations, and with a disk that hangs it would wait for ever. Then SIGKILL loses
     // nothing that was acknowledged. [W11]
@@ -76,11 +88,14 @@ async function main(): Promise<void> {
     process.exit(ExitCode.stopped);
   };
   serveNode(node, channel, end, protocol);
+  return node;
+}
+
+function failToStart(error: unknown): void {
+  fail(ExitCode.badConfiguration, error instanceof Error ? error.message : String(error));
 }
 
 exitOnInternalError((fields, message) => say('warn', fields, message));
 
 /** Resolves when the node serves, or has failed to start. */
-export const started: Promise<void> = main().catch((error: unknown) => {
-  fail(ExitCode.badConfiguration, error instanceof Error ? error.message : String(error));
-});
+export const started: Promise<void> = main().catch(failToStart);

@@ -359,7 +359,8 @@ export class RunningTestCluster implements TestCluster {
     for (const client of this.#clients) client.close();
     this.#sentinel.close();
     for (const release of this.#portReleases) release();
-    this.#spares.close();
-    await Promise.all([stopBackend(this.#backend), this.#window?.then((window) => window.close())]);
+    this.#spares.beginStop();
+    const windowClosed = this.#window?.then((window) => window.close());
+    await Promise.all([stopBackend(this.#backend), windowClosed]).finally(() => this.#spares.close());
   }
 }

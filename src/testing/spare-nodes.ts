@@ -1,23 +1,20 @@
-// Decides when the test clusters of this process get spare node processes. A spare uses a core while it loads, so none
-// loads between a cluster's first fault and its heal or stop, when a test may be measuring a failover.
+// Decides when the test clusters of this process get spare node processes. A cluster that stops returns its processes, so
+// only those that have exited are replaced. A new spare uses a core while it loads, so none starts between a cluster's first
+// fault and its heal or stop, when a test may be measuring a failover.
 import { ChildProcess } from 'node:child_process';
 import { isMainThread } from 'node:worker_threads';
 import { commandOf, createChildProcessLauncher } from '../cluster/local/child-process-launcher.ts';
 import type { NodeCommand } from '../cluster/local/node-command.ts';
 import type { NodeLauncher } from '../cluster/local/node-launcher.ts';
-import { SpareProcesses } from '../cluster/local/spare-processes.ts';
+import { SPARES_MAX, SpareProcesses } from '../cluster/local/spare-processes.ts';
 
-/** Enough for a cluster of five nodes and one restart. */
-const SPARES_MAX = 6;
-/** Many tests inject a fault right after the start or a heal, which would discard a spare that had begun to load. */
+/** Many tests inject a fault right after the start or a heal, while a new spare would still be loading. */
 const QUIET_MS = 100;
 
-const SHARED_SPARES = Symbol.for('quorumlab.spareProcesses');
+const SHARED_SPARES = Symbol.for('quorumlab.reusedProcesses');
 
 const clusters = new Set<ClusterSpares>();
 let refillTimer: ReturnType<typeof setTimeout> | undefined;
-/** Counts the plans to refill. Only the latest one is in effect. */
-let planNumber = 0;
 
 /**
  * Jest loads this module again for each test file, with new globals. The spares are stored on a built-in class, which those
@@ -39,25 +36,30 @@ export class ClusterSpares {
   readonly launcher: NodeLauncher;
   readonly #spares = sharedSpares();
   readonly #command: () => NodeCommand;
-  readonly #wanted: number;
+  readonly #nodes: number;
   #isHeld = true;
+  #isStopping = false;
 
   /** Starts the processes that the cluster lacks, so that they load while its directory and ports are prepared. */
   constructor(entryPath: string, nodes: number) {
     const options = { entryPath, hasDefaultHeap: true, spares: this.#spares };
-    this.launcher = createChildProcessLauncher(options);
+    this.launcher = createChildProcessLauncher({
+      ...options,
+      reusesProcesses: () => this.#isStopping && isMainThread,
+    });
     this.#command = () => commandOf(options);
-    this.#wanted = Math.min(nodes + 1, SPARES_MAX);
-    this.#fill(nodes);
+    this.#nodes = nodes;
+    // Where one cluster follows another, the replacement of a killed process loads while the next cluster runs.
+    const isLater = this.#spares.count(this.#command()) > 0;
+    this.#fill(isLater ? Math.max(nodes, this.#wanted) : nodes);
     clusters.add(this);
     this.#plan();
   }
 
-  /** Keeps spares from loading until `release`. */
+  /** Keeps spares from starting until `release`. */
   hold(): void {
     if (!clusters.has(this)) return;
     this.#isHeld = true;
-    this.#spares.discardLoading();
     this.#plan();
   }
 
@@ -67,24 +69,30 @@ export class ClusterSpares {
     this.#plan();
   }
 
+  /** From now on, the kill of a node returns its process to the spares. */
+  beginStop(): void {
+    this.#isStopping = true;
+    this.hold();
+  }
+
+  /** Call it when the nodes have ended. */
   close(): void {
     if (clusters.delete(this)) this.#plan();
   }
 
-  /** Replaces the missing spares: all at the same time if no cluster is running, and otherwise one by one. */
+  /** The processes of the next cluster and of one restart. */
+  get #wanted(): number {
+    return Math.min(this.#nodes + 1, SPARES_MAX);
+  }
+
+  /** Keeps one spare for a restart while a cluster runs, and otherwise replaces all that are missing. */
   #plan(): void {
     // A runner terminates its worker threads without notice, and their children remain zombies until the runner exits.
     if (!isMainThread) return;
-    const plan = ++planNumber;
     clearTimeout(refillTimer);
     if ([...clusters].some((cluster) => cluster.#isHeld)) return;
-    const addNext = (): void => {
-      const command = this.#command();
-      if (plan === planNumber && this.#spares.count(command) < this.#wanted)
-        this.#spares.add(command, addNext);
-    };
     const isIdle = clusters.size === 0;
-    refillTimer = setTimeout(isIdle ? () => this.#fill(this.#wanted) : addNext, isIdle ? 0 : QUIET_MS);
+    refillTimer = setTimeout(() => this.#fill(isIdle ? this.#wanted : 1), isIdle ? 0 : QUIET_MS);
     refillTimer.unref();
   }
 

@@ -54,7 +54,7 @@ export const PROCESS_KILL_POINTS: KillPointHost = {
 };
 
 /** Without a channel, the protocol discards its messages. */
-export function protocolOn(channel: ControlChannel | null): ParentProtocol {
+function protocolOn(channel: ControlChannel | null): ParentProtocol {
   return new ParentProtocol((message) => channel?.send(message), FOREGROUND_CLOCK);
 }
 

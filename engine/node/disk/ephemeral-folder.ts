@@ -3,14 +3,14 @@
 import { mkdtempSync, readlinkSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { processExists } from '../process/process-exists.ts';
 
 const OWN = `quorumlab-${processSpace()}-`;
 
 /** A new folder in the system's temporary one, readable by its owner alone. The caller removes it. */
 export function makeEphemeralFolder(parent = tmpdir()): string {
-  return mkdtempSync(join(parent, `${OWN}${process.pid}-`));
+  return mkdtempSync(resolve(parent, `${OWN}${process.pid}-`));
 }
 
 /** Removes the folders of processes that no longer run. Never rejects: what cannot be removed is tried again next time. */

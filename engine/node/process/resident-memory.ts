@@ -2,14 +2,15 @@
 
 const FRESH_MS = 1_000;
 
-let bytes = 0;
-let askedAt = Number.NEGATIVE_INFINITY;
-
-/** In bytes. `now`: milliseconds of a clock that is the same for all callers. */
-export function residentBytes(now: number): number {
-  if (now - askedAt >= FRESH_MS || now < askedAt) {
-    bytes = process.memoryUsage.rss();
-    askedAt = now;
-  }
-  return bytes;
+/** Returns a function that gives the bytes. `now` is in milliseconds. */
+export function createResidentBytes(): (now: number) => number {
+  let bytes = 0;
+  let askedAt = Number.NEGATIVE_INFINITY;
+  return (now) => {
+    if (now - askedAt >= FRESH_MS || now < askedAt) {
+      bytes = process.memoryUsage.rss();
+      askedAt = now;
+    }
+    return bytes;
+  };
 }

@@ -424,6 +424,11 @@ export class RunningNode {
     if (this.#isStopping) return;
     this.#replica.record({ type: 'stopping', reason });
     if (this.#variant.transfersLeadershipOnStop) await this.#replica.stepDown();
+    await this.close();
+  }
+
+  /** Closes the ports and then the log, without a transfer of leadership. */
+  async close(): Promise<void> {
     await this.#closePorts();
     const closed = this.#replica.closeSnapshots().then(() => this.#disk.close());
     // If the disk hangs, what it has not written was never acknowledged. [W11]

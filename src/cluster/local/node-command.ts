@@ -1,12 +1,14 @@
 // Starts the Node.js process of a node.
 import { type ChildProcess, fork } from 'node:child_process';
 
-/** Everything that defines a node's process, except its arguments and the working directory of this process. */
+/** Everything that defines a node's process, except its arguments. */
 export interface NodeCommand {
   program: string;
   execArgv: string[];
   env: NodeJS.ProcessEnv;
   detached: boolean;
+  /** Default: the working directory of this process. */
+  cwd?: string | undefined;
 }
 
 export function forkNode({ program, ...options }: NodeCommand, args: string[]): ChildProcess {

@@ -27,6 +27,8 @@ interface ProcessPause {
 export interface ProcessControl {
   /** The part of `NodeProcess` that is the same for every launcher of operating system processes. */
   readonly methods: Omit<NodeProcess, 'send'>;
+  /** Returns whether the node has become ready, and is neither paused nor killed. */
+  isResponsive(): boolean;
   /** The launcher calls this when the process exists. */
   spawned(pid: number): void;
   /** The launcher calls this for each message from the process. */
@@ -40,9 +42,11 @@ export function controlProcess(
   pauseMethod: PauseMethod = DEFAULT_PAUSE_METHOD,
 ): ProcessControl {
   let pid = 0;
+  let isReady = false;
   let isKilled = false;
   let pause: ProcessPause | null = null;
   return {
+    isResponsive: () => isReady && !isKilled && pause === null,
     spawned(spawnedPid) {
       pid = spawnedPid;
       listener.onSpawned(pid);
@@ -51,6 +55,7 @@ export function controlProcess(
     received(message) {
       // An etcd member is a child of the launched adapter, and signals must reach the member.
       if (message.type === 'ready' && pid !== 0) pid = message.pid;
+      isReady ||= message.type === 'ready';
       listener.onMessage(message);
     },
     exited(end) {

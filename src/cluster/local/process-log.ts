@@ -68,7 +68,11 @@ export function logProcess(
       );
     },
     tail: () => tail.trim(),
-    close: () => file.end(),
+    close() {
+      streams.out?.off('data', write);
+      streams.error?.off('data', readError);
+      file.end();
+    },
   };
 }
 

@@ -1,60 +1,79 @@
-// Holds node processes that have loaded their code and wait for their arguments. Each is used once. A spare does not keep
-// this process alive, and like a node it exits when its channel to this process closes.
+// Holds node processes that have loaded their code and wait for their arguments. A spare does not keep this process alive,
+// and like a node it exits when its channel to this process closes.
 import type { ChildProcess } from 'node:child_process';
 import { statSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { SPARE_FLAG, SPARE_LOADED, SPARE_TAKEN } from '../../../engine/protocol/control/spare.ts';
+import { parse } from 'node:path';
+import { SPARE_FLAG, SPARE_TAKEN } from '../../../engine/protocol/control/spare.ts';
 import { forkNode, type NodeCommand } from './node-command.ts';
 
-interface Spare {
-  /** The command, the working directory and the program's file with which it was started. */
-  readonly identity: string;
-  isLoaded: boolean;
-}
+/** Enough for a cluster of five nodes and one restart. */
+export const SPARES_MAX = 6;
 
 export class SpareProcesses {
-  /** The oldest comes first. */
-  readonly #spares = new Map<ChildProcess, Spare>();
+  /** The next to be taken comes first: those that have run a node, whose code is compiled, and then the oldest. */
+  #spares: ChildProcess[] = [];
+  /** The command and the program's file with which each process was started. */
+  readonly #identities = new WeakMap<ChildProcess, string>();
 
   /** Returns the number of spares for this command, and discards all others. */
   count(command: NodeCommand): number {
     const wanted = identityOf(command);
-    this.#discard(({ identity }) => identity !== wanted);
-    return this.#spares.size;
+    this.#discard((child) => this.#identities.get(child) !== wanted);
+    return this.#spares.length;
   }
 
   /** Starts a spare. Calls `onLoaded` when it has loaded its code, unless it has been taken or discarded by then. */
   add(command: NodeCommand, onLoaded?: () => void): void {
-    const spare: Spare = { identity: identityOf(command), isLoaded: false };
+    const identity = identityOf(command);
     // If no process can start, the node that needs one reports it.
-    const child = orNull(() => forkNode(command, [SPARE_FLAG]));
+    const child = orNull(() => forkNode({ ...command, cwd: startDirectoryOf(command) }, [SPARE_FLAG]));
     if (child === null) return;
-    const forget = (): void => void this.#spares.delete(child);
+    const forget = (): void => {
+      this.#spares = this.#spares.filter((spare) => spare !== child);
+    };
     child.on('error', forget).on('exit', forget);
     if (child.pid === undefined) return;
-    this.#spares.set(child, spare);
-    child.once('message', (message) => {
-      spare.isLoaded = message === SPARE_LOADED;
-      if (this.#spares.has(child)) onLoaded?.();
-    });
+    this.#identities.set(child, identity);
+    this.#spares.push(child);
+    child.once('message', () => this.#spares.includes(child) && onLoaded?.());
     for (const handle of handlesOf(child)) handle?.unref();
   }
 
-  /**
-   * Passes the arguments to a spare, or else to a new process, and calls `use` with that process. A spare may have died
-   * unnoticed, so it counts only when it has confirmed the arguments.
-   */
+  /** Passes the arguments to a spare, or else to a new process, and calls `use` with that process. */
   start(command: NodeCommand, args: string[], use: (child: ChildProcess) => void): void {
-    const [child] = this.count(command) > 0 ? this.#spares.keys() : [];
+    if (this.count(command) === 0) this.add(command);
+    this.#take(command, args, use);
+  }
+
+  /** Returns whether the process was started as a spare, and can therefore be recalled. */
+  owns(child: ChildProcess): boolean {
+    return this.#identities.has(child);
+  }
+
+  /** Takes back a process that has closed its node. */
+  giveBack(child: ChildProcess): void {
+    for (const handle of handlesOf(child)) handle?.unref();
+    this.#spares.unshift(child);
+    this.#discard((_, position) => position >= SPARES_MAX);
+  }
+
+  discardAll(): void {
+    this.#discard(() => true);
+  }
+
+  /** A spare may have died unnoticed, so it counts only when it has confirmed the arguments. */
+  #take(command: NodeCommand, args: string[], use: (child: ChildProcess) => void): void {
+    const child = this.count(command) > 0 ? this.#spares.shift() : undefined;
     if (child === undefined) {
+      // If the program cannot start, this process reports why.
       use(forkNode(command, args));
       return;
     }
-    this.#spares.delete(child);
     for (const handle of handlesOf(child)) handle?.ref();
     const retry = (): void => {
       child.off('message', confirm);
-      this.start(command, args, use);
+      this.#take(command, args, use);
     };
     const confirm = (message: unknown): void => {
       if (message !== SPARE_TAKEN) return;
@@ -65,31 +84,28 @@ export class SpareProcesses {
     child.send(args, () => undefined);
   }
 
-  /** Discards the spares that still use the CPU. */
-  discardLoading(): void {
-    this.#discard(({ isLoaded }) => !isLoaded);
-  }
-
-  discardAll(): void {
-    this.#discard(() => true);
-  }
-
-  #discard(isUnwanted: (spare: Spare) => boolean): void {
-    for (const [child, spare] of this.#spares) {
-      if (!isUnwanted(spare)) continue;
-      this.#spares.delete(child);
-      child.kill('SIGKILL');
-    }
+  #discard(isUnwanted: (child: ChildProcess, position: number) => boolean): void {
+    const unwanted = this.#spares.filter(isUnwanted);
+    this.#spares = this.#spares.filter((child) => !unwanted.includes(child));
+    for (const child of unwanted) child.kill('SIGKILL');
   }
 }
 
 /**
- * Returns a text that changes with the command, the working directory or the program's file, which every build and
- * installation rewrites. The file or the directory may have been deleted.
+ * A spare holds no directory of the user's, because Windows could not delete it. However, Node.js resolves the modules in
+ * NODE_OPTIONS from the working directory, so such a spare leaves it only when it has loaded.
+ */
+function startDirectoryOf({ env }: NodeCommand): string | undefined {
+  return env.NODE_OPTIONS ? (orNull(() => process.cwd()) ?? undefined) : parse(process.execPath).root;
+}
+
+/**
+ * Returns a text that changes with the command, the directory in which it starts or the program's file, which every build
+ * and installation rewrites. The file or the directory may have been deleted.
  */
 function identityOf(command: NodeCommand): string {
   const changedAt = orNull(() => statSync(command.program).ctimeMs);
-  return JSON.stringify([command, orNull(() => process.cwd()), changedAt]);
+  return JSON.stringify([command, startDirectoryOf(command), changedAt]);
 }
 
 /** Spares start from timers, where an error would end this process. */

@@ -1,0 +1,46 @@
+// The life of a spare process, which runs one node after another. It learns from its parent which node it is.
+import { parse } from 'node:path';
+import { SPARE_LOADED, SPARE_RECALL, SPARE_TAKEN, type SpareReturned } from '../../protocol/control/spare.ts';
+import type { RunningNode } from '../node.ts';
+import { NodeScope } from '../process/node-scope.ts';
+
+/** A process with more resident memory is replaced, because it would hold that memory and report it for the next node. */
+const RESIDENT_BYTES_MAX = 192 * 1024 * 1024;
+
+/** Starts the node that `process.argv` describes. */
+type StartNode = (scope: NodeScope) => Promise<RunningNode>;
+
+/** Resolves when the first node serves. `onError` receives the errors of the later ones. */
+export async function runSpare(start: StartNode, onError: (error: unknown) => void): Promise<void> {
+  // Windows cannot delete the working directory of a process.
+  process.chdir(parse(process.execPath).root);
+  const ownArguments = [...process.argv];
+  const serveNext = async (announcement: typeof SPARE_LOADED | SpareReturned): Promise<void> => {
+    const received = new Promise<string[]>((resolve) => process.once('message', resolve));
+    await send(announcement);
+    process.argv = [...ownArguments, ...(await received)];
+    const scope = new NodeScope();
+    await send(SPARE_TAKEN);
+    const node = await start(scope);
+    const recall = async (): Promise<void> => {
+      if (!(await closeCleanly(node, scope))) return void process.kill(process.pid, 'SIGKILL');
+      process.argv = ownArguments;
+      await serveNext({ returnedAfterErrorBytes: process.stderr.bytesWritten });
+    };
+    process.on('message', (message) => message === SPARE_RECALL && void recall().catch(onError));
+  };
+  await serveNext(SPARE_LOADED);
+}
+
+/** Returns whether the process is fit for another node. */
+async function closeCleanly(node: RunningNode, scope: NodeScope): Promise<boolean> {
+  // A disk fault can delay the close for any time.
+  if (node.hasFailed || node.status().faults.disk.length > 0) return false;
+  await node.close();
+  return !node.diskHangs && (await scope.close()) && process.memoryUsage.rss() <= RESIDENT_BYTES_MAX;
+}
+
+/** Ignores a failure, because the process ends when its parent is gone. */
+function send(message: string | SpareReturned): Promise<unknown> {
+  return new Promise((resolve) => process.send?.(message, undefined, undefined, resolve));
+}
