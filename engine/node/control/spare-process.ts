@@ -3,6 +3,7 @@ import { parse } from 'node:path';
 import { SPARE_LOADED, SPARE_RECALL, SPARE_TAKEN, type SpareReturned } from '../../protocol/control/spare.ts';
 import type { RunningNode } from '../node.ts';
 import { NodeScope } from '../process/node-scope.ts';
+import { unsentRequestMessages } from './control-channel.ts';
 
 /** A process with more resident memory is replaced, because it would hold that memory and report it for the next node. */
 const RESIDENT_BYTES_MAX = 192 * 1024 * 1024;
@@ -37,7 +38,8 @@ async function closeCleanly(node: RunningNode, scope: NodeScope): Promise<boolea
   // A disk fault can delay the close for any time.
   if (node.hasFailed || node.status().faults.disk.length > 0) return false;
   await node.close();
-  return !node.diskHangs && (await scope.close()) && process.memoryUsage.rss() <= RESIDENT_BYTES_MAX;
+  if (node.diskHangs || !(await scope.close())) return false;
+  return unsentRequestMessages().length === 0 && process.memoryUsage.rss() <= RESIDENT_BYTES_MAX;
 }
 
 /** Ignores a failure, because the process ends when its parent is gone. */

@@ -10,7 +10,9 @@ import { processFactsSince } from './process-facts.ts';
 /** Sockets and files close asynchronously, so the check is repeated this often, a millisecond apart. */
 const CHECKS_MAX = 200;
 
-export type ProcessParts = Pick<NodePlatform, 'clock' | 'foregroundTimers' | 'process'>;
+export interface ProcessParts extends Pick<NodePlatform, 'clock' | 'process'> {
+  foregroundTimers: typeof FOREGROUND_CLOCK;
+}
 
 export class NodeScope implements ProcessParts {
   readonly clock: Clock = {
@@ -91,10 +93,11 @@ function hasPendingWork(): boolean {
   return process.getActiveResourcesInfo().some((resource) => resource !== 'PipeWrap');
 }
 
-/** Waits for a millisecond. Its timer does not count as pending work. */
+/** Waits for a millisecond. */
 function pause(): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
+      // Otherwise the timer would count as pending work until this callback's promises have run.
       timer.unref();
       resolve();
     }, 1);

@@ -10,24 +10,26 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { setFlagsFromString } from 'node:v8';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { CACHE_FILES_MAX, cacheDirectory, loadBundle } from '../../../engine/node/disk/code-cache.ts';
 
 const NOBODY = 65_534;
 
 let root: string;
 let directory: string;
-let loads = 0;
 
+// V8 ignores cached data for a script that it still has in memory.
+beforeAll(() => setFlagsFromString('--no-compilation-cache'));
+afterAll(() => setFlagsFromString('--compilation-cache'));
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'quorumlab-code-cache-'));
   directory = join(root, 'cache', 'code');
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** Uses a new path each time, because V8 ignores cached data for a script that it still has in memory. */
-function load(word = 'old') {
-  const path = join(root, `bundle-${++loads}.cjs`);
+function load(word = 'old', name = 'bundle.cjs') {
+  const path = join(root, name);
   writeFileSync(path, `exports.word = (() => require('node:path').basename('/${word}'))();`);
   return loadBundle(path, directory);
 }
@@ -71,6 +73,11 @@ it('does not use the cache of another source of the same length, even under its 
   await load('new').saveCache();
   for (const name of readdirSync(directory)) writeFileSync(join(directory, name), readFileSync(stale));
   expect(load('new')).toMatchObject(compiled('new'));
+});
+
+it('does not use the cache of a copy at another path, which stack traces would name', async () => {
+  await savedFile();
+  expect(load('old', 'copy.cjs')).toMatchObject(compiled());
 });
 
 it('ignores a truncated or damaged file, and replaces it', async () => {

@@ -1,16 +1,20 @@
-// The unused node processes that test clusters take.
+// The node processes that test clusters take and return.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { createClient } from '../../../engine/client/client.ts';
 import { commandOf, createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
 import { SpareProcesses } from '../../../src/cluster/local/spare-processes.ts';
 import { startLocalCluster } from '../../../src/cluster/local/start-local-cluster.ts';
 import { eventually, program } from './harness.ts';
+
+const SLOW_FSYNC = { id: 'slow', operation: 'sync', effect: { kind: 'delay', delayMs: 1 } };
+const HAS_PROC = existsSync('/proc/self/fd');
 
 let entryPath = '';
 beforeAll(async () => {
@@ -45,7 +49,7 @@ describe('a launcher with spares', () => {
     return { spares, add, startNode };
   }
 
-  test('uses each spare once, even one that is still loading', async () => {
+  test('takes a spare at each start, even one that is still loading', async () => {
     const { add, startNode } = createSpares();
     const [first, second] = [add(), add()];
     const cluster = await startNode();
@@ -57,7 +61,7 @@ describe('a launcher with spares', () => {
       pids.push(node.view.pid);
     }
     expect(pids.slice(0, 2)).toEqual([first.pid, second.pid]);
-    expect(sparePids()).not.toContain(pids[2]);
+    expect(new Set(pids).size).toBe(3);
   });
 
   test('stops or kills a node whose spare has not confirmed its arguments yet', async () => {
@@ -80,17 +84,6 @@ describe('a launcher with spares', () => {
         onTestFinished(() => void vi.unstubAllEnvs());
       },
     ],
-    [
-      'working directory',
-      () => {
-        const [before, directory] = [process.cwd(), mkdtempSync(join(tmpdir(), 'quorumlab-spares-'))];
-        process.chdir(directory);
-        onTestFinished(() => {
-          process.chdir(before);
-          rmSync(directory, { recursive: true });
-        });
-      },
-    ],
     ['flags', () => ({ arguments: ['--stack-trace-limit=11'] })],
   ])('discards the spares after a change of the %s', async (_, change) => {
     const { add, startNode } = createSpares();
@@ -99,6 +92,24 @@ describe('a launcher with spares', () => {
     const cluster = await startNode(change());
     expect(cluster.node(1).view.pid).not.toBe(pid);
     await eventually('the spare has exited', () => !isRunning(pid));
+  });
+
+  test('resolves NODE_OPTIONS from the working directory, and discards the spares when it changes', async () => {
+    const { spares, add } = createSpares();
+    const [before, directory] = [process.cwd(), mkdtempSync(join(tmpdir(), 'quorumlab-spares-'))];
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      process.chdir(before);
+      rmSync(directory, { recursive: true });
+    });
+    writeFileSync(join(directory, 'preload.cjs'), '');
+    process.chdir(directory);
+    vi.stubEnv('NODE_OPTIONS', '--require ./preload.cjs');
+    const { pid, loaded } = add();
+    await loaded;
+    if (HAS_PROC) expect(readlinkSync(`/proc/${pid}/cwd`)).toBe(parse(directory).root);
+    process.chdir(before);
+    expect(spares.count(commandOf({ entryPath }))).toBe(0);
   });
 
   test('discards the spares after their program has been replaced', async () => {
@@ -138,6 +149,107 @@ describe('a launcher with spares', () => {
   });
 });
 
+describe('a recalled process', () => {
+  /** Makes SIGUSR2 write what the process holds. Other variables make a node leak what they name. */
+  const PROBE = `
+    const fs = require('node:fs');
+    const timers = new Set();
+    require('node:async_hooks').createHook({
+      init: (id, type) => type === 'Timeout' && timers.add(id),
+      destroy: (id) => timers.delete(id),
+    }).enable();
+    const nodes = [];
+    const { Server } = require('node:net');
+    const { listen } = Server.prototype;
+    Server.prototype.listen = function (...values) {
+      nodes.push(new WeakRef(this));
+      if (process.env.LEAK === 'file') fs.openSync(__filename);
+      if (process.env.LEAK === 'socket') require('node:dgram').createSocket('udp4').bind(0, '127.0.0.1').unref();
+      if (process.env.LEAK === 'work') setInterval(() => {}, 1000);
+      return listen.apply(this, values);
+    };
+    process.on('SIGUSR2', () => {
+      gc();
+      const listeners = process.eventNames().flatMap((name) => process.listeners(name).map(() => String(name)));
+      const servers = nodes.filter((node) => node.deref()).length;
+      const held = { timers: timers.size, servers, listeners: listeners.sort(), files: fs.readdirSync('/dev/fd').length };
+      fs.writeFileSync(__filename + '.tmp', JSON.stringify(held));
+      fs.renameSync(__filename + '.tmp', __filename + process.pid);
+    });`;
+
+  function createPool() {
+    const spares = new SpareProcesses();
+    const directory = mkdtempSync(join(tmpdir(), 'quorumlab-spares-'));
+    const probe = join(directory, 'probe.cjs');
+    writeFileSync(probe, PROBE);
+    vi.stubEnv('QUORUMLAB_CODE_CACHE', 'off');
+    onTestFinished(() => {
+      spares.discardAll();
+      vi.unstubAllEnvs();
+      rmSync(directory, { recursive: true });
+    });
+    const options = { entryPath, spares, arguments: ['--expose-gc', '--require', probe] };
+    const launcher = createChildProcessLauncher({ ...options, reusesProcesses: () => true });
+    const start = async (nodes = 1) => {
+      const cluster = await startLocalCluster({ nodes, launcher });
+      onTestFinished(() => cluster.close());
+      return cluster;
+    };
+    const heldBy = async (pid: number) => {
+      rmSync(probe + pid, { force: true });
+      process.kill(pid, 'SIGUSR2');
+      await eventually('the probe has reported', () => existsSync(probe + pid));
+      return JSON.parse(readFileSync(probe + pid, 'utf8'));
+    };
+    return { spares, command: () => commandOf(options), start, heldBy };
+  }
+
+  test('holds what a new spare holds, and its next node starts empty', async () => {
+    const { spares, command, start, heldBy } = createPool();
+    const before = sparePids();
+    await new Promise<void>((resolve) => spares.add(command(), resolve));
+    const unused = await heldBy(sparePids().find((pid) => !before.includes(pid)));
+    const seen = new Set<number>();
+    const revisions = new Set<number>();
+    for (let round = 0; round < 4; round++) {
+      const cluster = await start(3);
+      const pids = cluster.nodes.map(({ view }) => view.pid);
+      const client = createClient({ addresses: cluster.addresses });
+      onTestFinished(() => client.close());
+      expect((await client.get('key')).found).toBe(false);
+      revisions.add((await client.set('key', round, { ttlMs: 600_000 })).revision);
+      for (const { status } of cluster.nodes) expect(status?.faults.links ?? []).toEqual([]);
+      await (await fetch(`http://${cluster.addresses[0]}/metrics`)).text();
+      const links = [{ id: 'slow', peer: 2, effect: { kind: 'cut' } }];
+      await cluster.node(1).setFaults({ disk: [], links });
+      await cluster.close();
+      client.close();
+      // A busy machine can miss the deadline of the recall.
+      for (const pid of pids.filter(isRunning)) await expect.poll(() => heldBy(pid)).toEqual(unused);
+      for (const pid of pids) seen.add(pid);
+    }
+    expect([...revisions]).toEqual([1]);
+    expect(seen.size).toBeLessThan(12);
+  });
+
+  test.each([
+    ['has left a file open', 'file', () => {}],
+    ['has left a socket open', 'socket', () => {}],
+    ['has pending work', 'work', () => {}],
+    ['is paused', '', (node) => node.pause()],
+    ['does not respond', '', (node) => process.kill(node.view.pid, 'SIGSTOP')],
+    ['has a disk fault', '', (node) => node.setFaults({ disk: [SLOW_FSYNC], links: [] })],
+  ])('is killed if its node %s', async (_, leak, harm) => {
+    const { spares, command, start } = createPool();
+    vi.stubEnv('LEAK', leak);
+    const cluster = await start();
+    const { pid } = cluster.node(1).view;
+    await harm(cluster.node(1));
+    await cluster.close();
+    expect([isRunning(pid), spares.count(command())]).toEqual([false, 0]);
+  });
+});
+
 describe('the test library', () => {
   /** Runs a program that prints one line, and then runs until its input ends. */
   async function startRunner(body: string) {
@@ -164,6 +276,24 @@ describe('the test library', () => {
     end(runner);
     expect(await exited).toEqual(exit);
     await eventually('the spares have exited', () => !pids.some(isRunning));
+  });
+
+  test("reuses a cluster's processes, whose CPU time counts from the start of their next node", async () => {
+    const { line } = await startRunner(`
+      const { Redis } = await import('ioredis');
+      const infos = [];
+      while (infos.length < 2 || infos.at(-1).pid !== infos.at(-2).pid) {
+        const cluster = await startCluster({ nodes: 1 });
+        const redis = new Redis(cluster.addresses[0]);
+        const read = async (name) => Number(new RegExp(name + ':(.*)').exec(await redis.info('everything'))[1]);
+        const first = await read('used_cpu_user');
+        while (infos.length % 2 === 0 && (await read('used_cpu_user')) < 0.5);
+        infos.push({ pid: await read('process_id'), first });
+        redis.disconnect();
+        await cluster.stop();
+      }
+      console.log(infos.at(-1).first)`);
+    expect(Number(line)).toBeLessThan(0.5);
   });
 
   test('survives the deletion of the working directory', async () => {
