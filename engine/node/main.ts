@@ -55,8 +55,10 @@ async function main(): Promise<void> {
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
-  if (process.argv.includes(SPARE_FLAG)) await runSpare((scope) => serve(channel, scope), failToStart);
-  else await serve(channel);
+  if (!process.argv.includes(SPARE_FLAG)) return void (await serve(channel));
+  await new Promise<void>((onServing) => {
+    runSpare((scope) => serve(channel, scope).finally(onServing)).catch(failToStart);
+  });
 }
 
 /** Starts the node that the arguments describe. Only a spare process has a scope. */
@@ -97,5 +99,5 @@ function failToStart(error: unknown): void {
 
 exitOnInternalError((fields, message) => say('warn', fields, message));
 
-/** Resolves when the node serves, or has failed to start. */
+/** Resolves when the first node serves, or has failed to start. */
 export const started: Promise<void> = main().catch(failToStart);

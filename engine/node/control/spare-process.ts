@@ -11,26 +11,31 @@ const RESIDENT_BYTES_MAX = 192 * 1024 * 1024;
 /** Starts the node that `process.argv` describes. */
 type StartNode = (scope: NodeScope) => Promise<RunningNode>;
 
-/** Resolves when the first node serves. `onError` receives the errors of the later ones. */
-export async function runSpare(start: StartNode, onError: (error: unknown) => void): Promise<void> {
+/** Runs nodes until the process ends. Rejects if a node cannot start. */
+export async function runSpare(start: StartNode): Promise<never> {
   // Windows cannot delete the working directory of a process.
   process.chdir(parse(process.execPath).root);
-  const ownArguments = [...process.argv];
-  const serveNext = async (announcement: typeof SPARE_LOADED | SpareReturned): Promise<void> => {
+  const ownArguments = process.argv;
+  let announcement: typeof SPARE_LOADED | SpareReturned = SPARE_LOADED;
+  for (;;) {
     const received = new Promise<string[]>((resolve) => process.once('message', resolve));
     await send(announcement);
     process.argv = [...ownArguments, ...(await received)];
-    const scope = new NodeScope();
-    await send(SPARE_TAKEN);
-    const node = await start(scope);
-    const recall = async (): Promise<void> => {
-      if (!(await closeCleanly(node, scope))) return void process.kill(process.pid, 'SIGKILL');
-      process.argv = ownArguments;
-      await serveNext({ returnedAfterErrorBytes: process.stderr.bytesWritten });
-    };
-    process.on('message', (message) => message === SPARE_RECALL && void recall().catch(onError));
-  };
-  await serveNext(SPARE_LOADED);
+    await runUntilRecalled(start);
+    process.argv = ownArguments;
+    announcement = { returnedAfterErrorBytes: process.stderr.bytesWritten };
+  }
+}
+
+/** Ends the process unless the node closes cleanly. Only this function refers to the node, so that its memory is freed. */
+async function runUntilRecalled(start: StartNode): Promise<void> {
+  const scope = new NodeScope();
+  await send(SPARE_TAKEN);
+  const node = await start(scope);
+  await new Promise<void>((resolve) => {
+    process.on('message', (message) => message === SPARE_RECALL && resolve());
+  });
+  if (!(await closeCleanly(node, scope))) process.kill(process.pid, 'SIGKILL');
 }
 
 /** Returns whether the process is fit for another node. */

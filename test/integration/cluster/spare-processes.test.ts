@@ -13,7 +13,7 @@ import { SpareProcesses } from '../../../src/cluster/local/spare-processes.ts';
 import { startLocalCluster } from '../../../src/cluster/local/start-local-cluster.ts';
 import { eventually, program } from './harness.ts';
 
-const SLOW_FSYNC = { id: 'slow', operation: 'sync', effect: { kind: 'delay', delayMs: 1 } };
+const SLOW_FSYNC = { id: 'slow', operations: ['sync'], effect: { kind: 'delay', delayMs: 1 } };
 const HAS_PROC = existsSync('/proc/self/fd');
 
 let entryPath = '';
@@ -218,14 +218,15 @@ describe('a recalled process', () => {
       onTestFinished(() => client.close());
       expect((await client.get('key')).found).toBe(false);
       revisions.add((await client.set('key', round, { ttlMs: 600_000 })).revision);
-      for (const { status } of cluster.nodes) expect(status?.faults.links ?? []).toEqual([]);
+      for (const { status } of cluster.nodes) expect(status.faults.links).toEqual([]);
       await (await fetch(`http://${cluster.addresses[0]}/metrics`)).text();
       const links = [{ id: 'slow', peer: 2, effect: { kind: 'cut' } }];
       await cluster.node(1).setFaults({ disk: [], links });
       await cluster.close();
       client.close();
       // A busy machine can miss the deadline of the recall.
-      for (const pid of pids.filter(isRunning)) await expect.poll(() => heldBy(pid)).toEqual(unused);
+      for (const pid of pids.filter(isRunning))
+        await expect.poll(() => heldBy(pid), { timeout: 10_000 }).toEqual(unused);
       for (const pid of pids) seen.add(pid);
     }
     expect([...revisions]).toEqual([1]);
