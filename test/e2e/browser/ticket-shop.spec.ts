@@ -102,6 +102,13 @@ test('outlasts its timeout', async ({ everyKillPoint }) => {
 test.describe(() => {
   test.use({ quorumlabDesktop: true });
   test('has two clusters', async ({ cluster, quorumlab }) => {});
+});
+test('skips in the body', ({ everyKillPoint }) => everyKillPoint(() => test.skip()));
+test('sets its timeout in the body', ({ everyKillPoint }) => {
+  return everyKillPoint(async () => {
+    test.setTimeout(100);
+    await new Promise(() => {});
+  });
 });`;
 
 test("the fixtures follow the project's options, and report their failures", async ({ project }) => {
@@ -116,7 +123,7 @@ test("the fixtures follow the project's options, and report their failures", asy
   });
   await writeFile(join(project, 'reports.spec.mjs'), REPORTS_SPEC);
 
-  const [passed, failed, slow, twoClusters] = await results(project, 'reports');
+  const [passed, failed, slow, skipped, limited, twoClusters] = await results(project, 'reports');
   expect(passed).toMatchObject({ status: 'passed', attachments: [] });
   expect(failed.attachments.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['video', 'cluster-replay.html']),
@@ -124,4 +131,6 @@ test("the fixtures follow the project's options, and report their failures", asy
   expect(slow.status).toBe('failed');
   expect(slow.errors.at(-1).message).toContain('The body failed in the run without a fault');
   expect(twoClusters.error.message).toContain('With the option quorumlabDesktop');
+  expect(skipped).toMatchObject({ status: 'skipped', attachments: [] });
+  expect(JSON.stringify(limited.errors)).toContain('The body did not finish within 100 ms');
 });
