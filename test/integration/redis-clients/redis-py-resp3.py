@@ -1,12 +1,14 @@
 # Uses the Sentinel and the nodes with RESP3, through a SENTINEL FAILOVER. Needs redis-py 5 or later. Prints `all right`.
-# Arguments: the Sentinel's port, and the expression from the documentation that connects to the master.
+# Arguments: the Sentinel's port, and the two lines from the documentation that connect to the master.
 import sys
 import time
 import redis
 from redis.sentinel import Sentinel
 
 port = int(sys.argv[1])
-assert eval(sys.argv[2]).set("documented", "yes") is True
+settings, connection = sys.argv[2].splitlines()
+exec(settings)
+assert eval(connection).set("documented", "yes") is True
 
 direct = redis.Redis("127.0.0.1", port, protocol=3, decode_responses=True)
 assert direct.execute_command("HELLO", 3)["proto"] == 3

@@ -231,7 +231,7 @@ test.skipIf(RESP3_PYTHON === undefined)(
   async () => {
     await whole();
     const page = await readFile('docs/guides/testing.md', 'utf8');
-    const example = /^Sentinel\(.*/m.exec(page)?.[0].replace('26379', String(sentinel.port)) ?? '';
+    const example = /^retry = .*\n.*/m.exec(page)?.[0].replace('26379', String(sentinel.port)) ?? '';
     const args = [join(import.meta.dirname, 'redis-py-resp3.py'), String(sentinel.port), example];
     const { stdout } = await promisify(execFile)(RESP3_PYTHON as string, args, { timeout: 150_000 });
     expect(stdout.trim()).toBe('all right');
