@@ -43,7 +43,7 @@ export const EM = {
 };
 export const ORDER_LABEL = 'Order';
 /** The text sizes that are tried, relative to the frame's. */
-const SCALES = [1.5, 1.3, 1.15, 1];
+const SCALES = [1.75, 1.5, 1.3, 1.15, 1.08, 1];
 const [NAME_CHARS_MAX, MARKER_CHARS_MAX] = [16, 32];
 /** More operations and markers than fit into any frame. */
 const ITEMS_MAX = 120;
