@@ -18,7 +18,6 @@ import { findTarget, type NodeTarget } from '../../shared/console/node-target.ts
 import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
-import type { NamedClients } from '../clients/named-clients.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Answer } from './console-keys.ts';
 import { isKeyCommand, type KeyClient, type KeyCommand, withDeadline } from './console-keys.ts';
@@ -40,7 +39,14 @@ export interface ConsoleOptions extends StaleGetOptions {
   runStepping?: (command: ConsoleCommand, line: string) => Promise<ConsoleReply>;
   /** Returns the client of the present cluster. After a reset there is a new one. */
   client: () => Client;
-  named: NamedClients;
+  /** Executes a command with the named client, after that client's earlier commands. */
+  named: {
+    run(
+      name: string,
+      execute: (client: Client) => Promise<ConsoleReply>,
+      until?: AbortSignal,
+    ): Promise<ConsoleReply>;
+  };
   /** Creates a client that uses only this node. The caller must close it. */
   clientAt: (nodeId: NodeId, name?: string) => Client;
   sendRedis: SendRedis;

@@ -5,14 +5,13 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { shownValue } from '../../shared/console/quoting.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
-import type { AcknowledgedWrites } from '../clients/acknowledged-writes.ts';
 import type { Answer, KeyClient } from './console-keys.ts';
 import { shownByResult } from './shown-keys.ts';
 
 export interface StaleGetOptions {
   view: () => ClusterView;
-  /** Absent on an attached cluster, whose writes the app does not see. */
-  acknowledged?: Pick<AcknowledgedWrites, 'indexOf'> | undefined;
+  /** The log index of each key's latest acknowledged change. Absent on an attached cluster. */
+  acknowledged?: { indexOf(key: string): number } | undefined;
 }
 
 /** `operation` is a `get`. */
