@@ -3,7 +3,6 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
-import { clientOf } from '../../shared/console/client-name.ts';
 import { isStaleRead, readsOnly } from '../../shared/console/command-table.ts';
 import { prefixesOf, withoutPrefixes } from '../../shared/console/line.ts';
 import type { NodeTarget } from '../../shared/console/node-target.ts';
@@ -98,7 +97,7 @@ export class StepRequests {
         line,
         (connection) => {
           if (identity !== null) connection.identifyWrites(identity);
-          return keyReply(observe(connection, isRetry, clientOf(command)), command, {
+          return keyReply(observe(connection, isRetry, prefixesOf(line).clientName), command, {
             view,
             writes,
             acknowledged,

@@ -52,7 +52,7 @@ const STRETCH_MAX = 1.35;
 type Item = LaneOperation | LaneMarker;
 type Style = Pick<LaneLayout, 'size' | 'lineCount'>;
 
-/** Uses the largest text with which the most operations fit. */
+/** Uses the largest text with which the most operations fit, and if possible the line of their order. */
 export function layOutLanes(history: LaneHistory, frame: ClientsFrame): LaneLayout {
   const { fontSize, height } = frame;
   const laneCount = Math.max(1, Math.floor((height / fontSize - EM.markers) / (EM.bar + EM.gap)));
@@ -62,19 +62,21 @@ export function layOutLanes(history: LaneHistory, frame: ClientsFrame): LaneLayo
     ...history.operations.filter(({ client }) => clients.includes(client)),
     ...markers,
   ]);
+  const lineCounts = history.operations.some(({ detail }) => detail !== undefined) ? [2, 3, 1] : [1];
   const styles = SCALES.flatMap((scale) =>
-    [2, 3, 1].map((lineCount) => ({ size: scale * fontSize, lineCount })),
+    lineCounts.map((lineCount) => ({ size: scale * fontSize, lineCount })),
   );
   const attempt = (count: number, style: Style): LaneLayout | null =>
     place(items.slice(0, count), clients, style, frame);
   const smallest = styles.filter(({ size }) => size === fontSize);
   let count = 0;
   while (count < items.length && smallest.some((style) => attempt(count + 1, style))) count++;
-  for (const style of styles) {
-    const layout = count > 0 && attempt(count, style);
-    if (layout) return layout;
-  }
-  return arrange(items.slice(0, 1), clients, { size: fontSize, lineCount: 1 }, frame).layout;
+  const layouts = count === 0 ? [] : styles.flatMap((style) => attempt(count, style) ?? []);
+  return (
+    layouts.find(({ orderY }) => orderY !== null) ??
+    layouts[0] ??
+    arrange(items.slice(0, 1), clients, { size: fontSize, lineCount: 1 }, frame).layout
+  );
 }
 
 /** The proof of a violation comes first, and then the newest. A missed write comes with its read. */

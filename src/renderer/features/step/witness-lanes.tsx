@@ -9,7 +9,7 @@ import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useCanvas } from '../../hooks/use-canvas.ts';
 import { useSize } from '../../hooks/use-size.ts';
 
-const FRAME = { height: 200, fontSize: 12, measure: textWidth };
+const FRAME = { height: 200, fontSize: 11, measure: textWidth };
 const [WIDTH_STEP_PX, WIDTH_PX_MAX] = [20, 2000];
 
 /** The drawing scrolls if the operations need more than the given width. */

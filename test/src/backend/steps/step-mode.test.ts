@@ -106,14 +106,14 @@ describe('a sandbox', () => {
     await run('timeout n2, deliver n2 n3, deliver n3 n2, drop all');
     await run('set x new, deliver n2 n3, deliver n3 n2, drop all, rule read-confirmation off');
     expect(await run('at n2 get x')).toBe('"new"');
-    expect(await run('at n1 get x')).toContain('Safety violation');
+    expect(await run('bob: at n1 get x')).toContain('Safety violation');
     expect((await view()).step?.violations).toEqual([
       {
         rule: 'linearizable',
         message:
           'stale read: n1 returned "old" for get x, but set x "new" was acknowledged before the read began',
         operations: ['set x "old"', 'set x "new"', 'get x → "old"'].map((words) =>
-          expect.objectContaining({ client: 'client', words }),
+          expect.objectContaining({ client: words.startsWith('get') ? 'bob' : 'client', words }),
         ),
         allowedBy: ['read-confirmation'],
       },
