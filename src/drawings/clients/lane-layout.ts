@@ -22,8 +22,8 @@ export interface LaneLayout {
   /** The ends of the time axis. */
   left: number;
   right: number;
-  /** `y` is the lane's line, on which its bars stand. */
-  lanes: readonly { client: string; label: string; top: number; y: number }[];
+  /** `y` is the lane's line, on which its bars stand. Overlapping bars add rows above `top`, up to `rowsTop`. */
+  lanes: readonly { client: string; label: string; rowsTop: number; top: number; y: number }[];
   operations: readonly PlacedOperation[];
   markers: readonly (LaneMarker & { x: number })[];
   /** The y of the line that collects the marks of all lanes, or null if it has no room. */
@@ -139,6 +139,7 @@ function arrange(items: Item[], clients: string[], style: Style, { width, height
   const placed: PlacedOperation[] = [];
   let y = head - gap + Math.max(0, gap - 0.45 * size);
   const lanes = clients.map((client, position) => {
+    const rowsTop = y + gap;
     for (const row of rows[position] ?? []) {
       y += gap + barHeight;
       for (const [operation, moments] of row) {
@@ -146,7 +147,7 @@ function arrange(items: Item[], clients: string[], style: Style, { width, height
         placed.push({ ...moments, ...xs, operation, top: y - barHeight, bottom: y });
       }
     }
-    return { client, label: labels[position] ?? '', top: y - barHeight, y };
+    return { client, label: labels[position] ?? '', rowsTop, top: y - barHeight, y };
   });
   const orderY = hasOrder ? y + gap / 2 + size : null;
   const markers = [...axis.markers].map(([marker, x]) => ({ ...marker, x: xOf(x) }));

@@ -55,7 +55,12 @@ function groundShapes({ lanes, markers, left, right, size, orderY, bottom }: Lan
     },
     { kind: 'text', x: x + 0.35 * size, y: 0.7 * size, text, colour: MARKER_COLOURS[kind], size: small },
   ]);
-  return [...lanes.map(({ y }) => line(y)), ...order, ...crossings];
+  const brackets = lanes.flatMap(({ rowsTop, top, y }): Shape | [] => {
+    const x = left - size / 2;
+    const points = [x + size / 3, rowsTop, x, rowsTop, x, y];
+    return top - rowsTop > size ? { kind: 'line', points, colour: 'dim', width: 1 } : [];
+  });
+  return [...lanes.map(({ y }) => line(y)), ...brackets, ...order, ...crossings];
 }
 
 export function barShapes(placed: PlacedOperation, { right, size }: LaneLayout): Shape[] {

@@ -64,7 +64,7 @@ export function requestNote(request: ClientRequest): string | undefined {
     isStale && 'stale read',
     appliedAs !== undefined ? 'deduplicated retry' : repeatOf !== undefined && 'retry',
     endNote(request),
-    isUnmet(request) && !isInDoubt(request) && 'condition failed',
+    isUnmet(request) ? 'condition failed' : request.isUnchanged && isInDoubt(request) && 'changed nothing',
     entry?.fate === 'replaced' && 'never committed',
   ];
   return notes.filter(Boolean).join(', ') || undefined;
