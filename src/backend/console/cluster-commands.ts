@@ -14,6 +14,7 @@ import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-v
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { describeOutlook } from '../../analysis/model/covered-damage.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
@@ -107,16 +108,22 @@ export class ClusterCommands {
       case 'dismiss':
         dismiss();
         return done('Dismissed');
-      case 'stepDown': {
-        const nodeId = this.#nodeOf(command.target);
-        await supervisor.act(nodeId, { kind: 'stepDown', target: command.successor ?? undefined });
-        return done(`n${nodeId} is transferring leadership`);
-      }
+      case 'stepDown':
+        return this.#stepDown(this.#nodeOf(command.target), command.successor);
       case 'snapshot':
         return this.#snapshot(this.#nodeOf(command.target), command.compact);
       default:
         return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
     }
+  }
+
+  /** A script cannot know which node has won an election, so a transfer to the leader succeeds. In step mode it is no move. */
+  async #stepDown(nodeId: NodeId, successor: NodeId | null): Promise<ConsoleLine[]> {
+    const view = this.#options.view();
+    if (successor === nodeId && view.step == null && leaderOf(view)?.process.nodeId === nodeId)
+      return done(`n${nodeId} is already the leader`);
+    await this.#options.supervisor.act(nodeId, { kind: 'stepDown', target: successor ?? undefined });
+    return done(`n${nodeId} is transferring leadership`);
   }
 
   async #snapshot(nodeId: NodeId, compact = false): Promise<ConsoleLine[]> {
