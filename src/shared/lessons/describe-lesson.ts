@@ -1,8 +1,10 @@
 // Describes the questions and goals of a lesson as its reader sees them, so that work can follow them through edits.
 // A description does not depend on `answer`, `because` or `solution`, which a page can omit.
+import { parseConsoleLine } from '../console/grammar.ts';
+import { prefixesOf } from '../console/line.ts';
 import { withoutTextModifiers } from '../legacy/lesson-v2.ts';
 import { checksumOf } from '../link-format.ts';
-import type { Lesson } from './lesson.ts';
+import type { Lesson, Step } from './lesson.ts';
 import { isReset } from './script.ts';
 import type { Revision, StoredTask, TaskWork } from './work-format.ts';
 
@@ -73,11 +75,12 @@ export function textChecksum(text: string): string {
   return checksumOf(normalized(text));
 }
 
-function tasksOf({ nodes, steps }: Lesson): { step: number; task: StoredTask }[] {
+function tasksOf({ nodes, sandbox, steps }: Lesson): { step: number; task: StoredTask }[] {
   const tasks: { step: number; task: StoredTask }[] = [];
   let commands: string[] = [];
   let context: string[] = [];
   let isAfterTask = false;
+  const areNamesLabels = !sandbox && !steps.some(dependsOnClientNames);
   const addText = (text: string): void => {
     context = [...(isAfterTask ? [] : context), normalized(text)];
     isAfterTask = false;
@@ -101,11 +104,26 @@ function tasksOf({ nodes, steps }: Lesson): { step: number; task: StoredTask }[]
       const name = textChecksum(challenge.goal);
       addTask(index + 1, { kind: 'goal', name, parts: expect.map(checksumOf) }, challenge.rule);
     }
-    for (const line of lines) commands = withCommand(commands, line);
+    for (const line of lines)
+      commands = withCommand(commands, areNamesLabels ? withoutClientName(line) : line);
     // The result of a task's own step belongs to that task, and moves with it.
     if (happened !== undefined && question === null && challenge === undefined) addText(happened);
   }
   return tasks;
+}
+
+/** Whether the step lets one client's requests overlap or fail. Outside a sandbox, a name changes a result only through such a step. */
+function dependsOnClientNames({ do: lines, background, pending }: Step): boolean {
+  const isClientFault = (line: string): boolean => {
+    const parsed = parseConsoleLine(line);
+    return parsed.ok && parsed.command?.type === 'clientFault';
+  };
+  return Boolean(background?.length || pending?.length) || lines.some(isClientFault);
+}
+
+function withoutClientName(line: string): string {
+  const { clientName } = prefixesOf(line);
+  return clientName === undefined ? line : line.replace(new RegExp(`${clientName}:\\s+`), '');
 }
 
 /** A reset discards the earlier commands, but `logs` keeps the rules. */

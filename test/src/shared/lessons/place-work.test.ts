@@ -54,6 +54,16 @@ test.each([
   expect(choicesOf(work)).toEqual({});
 });
 
+test.each([
+  ['keeps the answer', [], { 2: 2 }],
+  ['asks again if a fault selects a client', ['lose-reply alice'], {}],
+])('giving a command to another client %s', (_result, faults, choices) => {
+  const lessonWith = (line) =>
+    parseLesson(JSON.stringify({ title: 'Quiz', format: 3, steps: [{ do: [...faults, line] }, votes] }));
+  const { revisions } = workOn(lessonWith('incr x'), { 2: 2 });
+  expect(choicesOf(placeWork(revisions, lessonWith('alice: incr x')))).toEqual(choices);
+});
+
 test('a question that the reader has left open is not reported as changed', () => {
   expect(edit({ 1: 2 }, [votes, leaders], [ask('Why?', COUNTS), leaders]).changedSteps).toEqual([1]);
 });
