@@ -5,6 +5,8 @@ import type { Mode } from '../../shared/mode.ts';
 export interface Selection {
   inspected: 'details' | 'why' | 'node' | null;
   hasLesson: boolean;
+  /** The lesson shows the lanes of its clients, whose few requests the charts do not explain. */
+  isAboutClients?: boolean;
   /** There are findings, or the outcome of a test. */
   hasReport: boolean;
   hasSteps: boolean;
@@ -40,8 +42,10 @@ function presentedLayout(resting: Layout, { presented }: Selection): Layout {
 function restingLayout({ time }: Mode, selection: Selection): Layout {
   const { hasLesson, hasReport, hasSteps, isSandbox } = selection;
   const upper = hasSteps ? 'steps' : 'charts';
-  if (hasLesson)
-    return { upper: isSandbox || hasSteps || selection.inspected ? null : 'charts', lower: null };
+  if (hasLesson) {
+    const hasCharts = !isSandbox && !hasSteps && !selection.inspected && !selection.isAboutClients;
+    return { upper: hasCharts ? 'charts' : null, lower: null };
+  }
   if (isSandbox && selection.hasWhatIf && time !== 'past') return { upper: null, lower: 'whatIf' };
   if (isSandbox) return { upper, lower: 'sandbox' };
   if (!hasReport) return { upper, lower: 'events' };

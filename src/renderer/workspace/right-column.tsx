@@ -52,6 +52,7 @@ export function RightColumn({ hasCharts = true }: { hasCharts?: boolean }) {
     isSandbox,
     hasWhatIf,
     hasLesson: (isRecording ? report : liveLesson) !== null,
+    isAboutClients: liveLesson?.show?.view === 'clients',
     presented: isPresented ? presented : undefined,
     hasReport: hasFindings || isTest,
     hasSteps: step !== undefined,

@@ -15,6 +15,7 @@ test.each<[Mode['time'], Partial<Selection>, string | null, string | null]>([
   ['running', {}, 'charts', 'events'],
   ['running', { inspected: 'why' }, 'charts', 'inspector'],
   ['running', { hasLesson: true }, 'charts', null],
+  ['running', { hasLesson: true, isAboutClients: true }, null, null],
   ['running', { hasLesson: true, inspected: 'details' }, null, 'details'],
   ['running', { presented: 'all' }, 'charts', null],
   ['running', { presented: 'all', inspected: 'why' }, 'charts', 'inspector'],
