@@ -3,12 +3,14 @@ about: The leader dies between a commit and its reply. A retry sells a second ti
 format: 3
 isolated: true
 steps:
-  - show: stage
+  - show: clients
     say: A shop counts the tickets that it has sold. It uses the Redis protocol, whose requests have no identity.
     do: [set sold 0]
     expect: all level within 60s
   - say: A customer buys one ticket. The leader will be killed after it commits the increment, and before it replies.
-    do: [kill leader --at after-commit --key sold, redis incr sold]
+    do:
+      - kill leader --at after-commit --key sold
+      - shop: redis incr sold
     expect: [refused, new leader within 60s]
     happened: The shop's connection closed without a reply. The shop cannot know whether the ticket was sold.
   - ask: The shop sends the same increment to the new leader. How many tickets will be sold?
@@ -17,20 +19,22 @@ steps:
     because: >-
       The first increment was committed, so the new leader has it. Nothing marks the second request as a retry, so the
       cluster applies it too.
-    do: [redis incr sold]
+    do:
+      - shop: redis incr sold
     expect: answer 2
     happened: The counter is 2, although the customer bought one ticket.
   - say: $former restarts, and the shop starts again from 0. This time it uses a session, which numbers each write.
     do: [heal, set sold 0]
     expect: all level within 60s
-  - show: write
-    ask: The leader is killed at the same moment, and the client retries by itself. How many tickets will be sold?
+  - ask: The leader is killed at the same moment, and the client retries by itself. How many tickets will be sold?
     options: [One, Two, The retry fails]
     answer: 1
     because: >-
       The retry has the session and the number of the first attempt. The cluster returns the stored reply, and does not
       apply the increment again (Raft paper §8).
-    do: [kill leader --at after-commit --key sold, incr sold]
+    do:
+      - kill leader --at after-commit --key sold
+      - shop: incr sold
     expect: [answer 1, new leader within 60s]
     happened: The log holds the increment twice, but the counter is 1.
   - do: heal

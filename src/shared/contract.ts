@@ -129,6 +129,7 @@ export interface LessonSection {
     | 'availability'
     | 'challenges'
     | 'storage'
+    | 'applications'
     | 'failures'
     | 'added';
   /** The heading in the course. */
@@ -139,7 +140,7 @@ export interface LessonBrief {
   name: string;
   title: string;
   about: string;
-  group: 'learn' | 'operate';
+  group: 'learn' | 'applications' | 'operate';
   /** The lessons of a section are consecutive. */
   section: LessonSection;
   /** Whether the lesson is on the short path through the course. */

@@ -9,6 +9,17 @@ export interface LessonSource {
   read(name: string): Promise<string>;
 }
 
+const APPLICATION_PATH = [
+  'linearizability',
+  'follower-reads',
+  'lost-update',
+  'lost-reply',
+  'blind-retry',
+  'late-request',
+  'fencing-token',
+  'three-regions',
+];
+
 /** The sections in their order. A teacher's lessons follow by name, in the section `added`. */
 const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
   { id: 'introduction', title: 'Introduction', names: ['why-raft'] },
@@ -45,17 +56,20 @@ const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
       'torn-bulk-write',
       'compaction',
       'recovery',
-      'lost-update',
       'failed-snapshot',
       'lying-fsync',
     ],
+  },
+  {
+    id: 'applications',
+    title: 'Writing applications',
+    names: APPLICATION_PATH,
   },
   {
     id: 'failures',
     title: 'Failures on real nodes',
     names: [
       'leader-dies',
-      'blind-retry',
       'minority-cut-off',
       'two-sides',
       'slow-follower',
@@ -72,7 +86,7 @@ const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
 ];
 const BUILT_IN = SECTIONS.flatMap(({ names }) => names);
 
-/** The lessons on the paths for Raft and for storage, with the safety rule whose challenge follows a lesson. */
+/** The lessons on the paths, with the safety rule whose challenge follows a lesson. */
 const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'why-raft': null,
   'first-election': null,
@@ -93,6 +107,7 @@ const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'torn-bulk-write': null,
   compaction: null,
   recovery: null,
+  ...Object.fromEntries(APPLICATION_PATH.map((name) => [name, null])),
 };
 
 export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'follows'> {
@@ -102,6 +117,7 @@ export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'fol
 
 export function lessonGroup(name: string): LessonBrief['group'] {
   const { id } = lessonSection(name);
+  if (id === 'applications') return 'applications';
   return id === 'failures' || id === 'added' ? 'operate' : 'learn';
 }
 

@@ -35,7 +35,11 @@ import { RehearsalFiles } from './rehearsal-files.ts';
 
 /** A recording begins so long before the first step, and ends so long after the last one. */
 const AROUND_MS = 500;
-const GROUP_TITLES = { learn: 'Learn Raft', operate: 'Operate a cluster' };
+const GROUP_TITLES = {
+  learn: 'Learn Raft',
+  applications: 'Write applications',
+  operate: 'Operate a cluster',
+};
 
 export interface RehearseFlags {
   all?: true;
@@ -143,7 +147,8 @@ async function list(flags: RehearseFlags): Promise<void> {
     if (flags.json) printJson({ name, title, about, group });
     else {
       if (group !== previous) printLine(`${previous === null ? '' : '\n'}${GROUP_TITLES[group]}`);
-      printLine(`  ${pc.bold(name.padEnd(width))} ${title}. ${pc.dim(about)}`);
+      const heading = /[.?!]$/.test(title) ? title : `${title}.`;
+      printLine(`  ${pc.bold(name.padEnd(width))} ${heading} ${pc.dim(about)}`);
     }
     previous = group;
   }

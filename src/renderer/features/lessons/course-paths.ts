@@ -1,10 +1,26 @@
-// The two paths through the course. Each has its own numbering and its own next lesson.
+// The paths through the course. Each has its own numbering and its own next lesson.
 import type { LessonBrief } from '../../../shared/contract.ts';
 
-export const PATH_TITLES = { raft: 'Raft', storage: 'Storage' } as const;
+export const PATH_TITLES = { raft: 'Raft', storage: 'Storage', applications: 'Applications' } as const;
 
 export type CoursePath = keyof typeof PATH_TITLES;
 
-export function pathOf({ section }: LessonBrief): CoursePath {
-  return section.id === 'storage' ? 'storage' : 'raft';
+export function pathOf({ section: { id } }: LessonBrief): CoursePath {
+  return id === 'storage' || id === 'applications' ? id : 'raft';
+}
+
+/** Returns the lessons to list under a path. The one for applications ends with Raft's lessons on clients, without numbers. */
+export function listedUnder(path: CoursePath, lessons: readonly LessonBrief[]): LessonBrief[] {
+  const own = lessons.filter((lesson) => pathOf(lesson) === path);
+  if (path !== 'applications') return own;
+  const background = lessons
+    .filter(({ section }) => section.id === 'clients')
+    .map(
+      (lesson): LessonBrief => ({
+        ...lesson,
+        isOnPath: false,
+        section: { id: 'clients', title: 'How Raft serves clients' },
+      }),
+    );
+  return [...own, ...background];
 }

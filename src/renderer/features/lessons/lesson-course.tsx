@@ -5,7 +5,7 @@ import type { LessonBrief } from '../../../shared/contract.ts';
 import { focusInPage, scrollInPage } from '../../browser/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { isCompleted } from '../../store/lesson-progress.ts';
-import { type CoursePath, PATH_TITLES, pathOf } from './course-paths.ts';
+import { type CoursePath, listedUnder, PATH_TITLES, pathOf } from './course-paths.ts';
 import './lesson-course.css';
 
 interface CourseProps {
@@ -44,7 +44,7 @@ export function Course(props: CourseProps) {
       <div ref={list} className="lesson-course" data-testid="lessons">
         {paths.map((path) => (
           <div key={path} data-path={path}>
-            <Topics {...props} lessons={lessons.filter((lesson) => pathOf(lesson) === path)} />
+            <Topics {...props} lessons={listedUnder(path, lessons)} />
           </div>
         ))}
       </div>

@@ -32,9 +32,9 @@ function CourseDialog() {
   return (
     <Modal onClose={close} className="lesson-list" translate="yes">
       <ModalHeading title="Lessons">
-        The course follows the extended Raft paper, by Ongaro and Ousterhout, in a simulated sandbox. Storage
-        and failures run mostly on {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a temporary
-        cluster.
+        The course follows the extended Raft paper, by Ongaro and Ousterhout, in a simulated sandbox. Storage,
+        applications and failures run mostly on {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a
+        temporary cluster.
       </ModalHeading>
       <Lessons close={close} />
     </Modal>
