@@ -19,6 +19,9 @@ const CONDITION_UNMET = 'A condition of the goal does not hold.';
 const GOAL_EDITED =
   'The goal may have been edited after this attempt, and the link does not contain moves that the student undid.';
 
+const EVALUATION_CORRECTED =
+  'The student used an earlier release, which counted a condition of this goal from before the previous step, and so may have shown a wrong result.';
+
 const UNTOUCHED_GOAL: PlacedGoal = { attempts: [], hints: 0, solution: 'unseen' };
 
 /** `attempt` is the one that the result is about. */
@@ -77,7 +80,10 @@ async function gradeGoal(
   for (const attempt of attempts) {
     latest = { attempt, ...(await check(attempt)) };
     if (latest.result === 'reached' || latest.result === 'assisted') return latest;
-    if (attempt.isSolved && !attempt.isCurrent) {
+    if (attempt.hadOtherEvaluation) {
+      const reason = `${EVALUATION_CORRECTED} The recorded moves do not reach the goal: ${latest.reason}`;
+      broken ??= { result: 'needsReview', reason, attempt };
+    } else if (attempt.isSolved && !attempt.isCurrent) {
       const reason = `These moves are recorded as a solution of an earlier version of the lesson. In this one: ${latest.reason}`;
       broken = { result: 'needsReview', reason, attempt };
     } else if (attempt.isEdited) {

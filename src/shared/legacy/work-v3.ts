@@ -11,6 +11,11 @@ export function readWorkV3(link: string): StoredWork {
   return upgradeWorkMoves(decodeWork(link, '3'));
 }
 
+/** Returns whether the releases that wrote work up to version 3 counted this condition from before the previous step. */
+export function hadEarlierStart(expectation: string): boolean {
+  return /^\s*(new\s+leader|no\s+election|damage\s+found)\b/i.test(expectation);
+}
+
 /** Makes the moves of work up to version 3 keep their comparisons. */
 export function upgradeWorkMoves({ current, revisions, ...work }: StoredWork): StoredWork {
   return {

@@ -1,6 +1,7 @@
 // Places stored work in the current version of its lesson. Placing never changes the work, so undoing an edit restores it.
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import type { GoalResult } from '../../analysis/model/work-summary.ts';
+import { hadEarlierStart } from '../legacy/work-v3.ts';
 import { describeLesson, identityOf } from './describe-lesson.ts';
 import { goalChecksum } from './goal-checksum.ts';
 import type { Lesson } from './lesson.ts';
@@ -28,6 +29,8 @@ export interface PlacedAttempt extends StoredAttempt {
   isCurrent: boolean;
   /** Whether the goal differed in any way when the attempt was made, or the work cannot show that it did not. */
   isEdited: boolean;
+  /** Whether the release in which the attempt was made evaluated the goal's conditions differently. */
+  hadOtherEvaluation?: boolean;
   /** Set if the attempt was made for a goal that has no match in the lesson, and may be an earlier form of this one. */
   isUnplaced?: true;
   /** The use of the solution, if these moves reach the goal. */
@@ -59,8 +62,6 @@ interface Found {
   old: StoredTask;
   work: TaskWork;
   isCurrent: boolean;
-  /** The checksum of the script of that revision. */
-  script: string;
 }
 
 /** Throws if an answer is not one of its question's options. */
@@ -76,7 +77,7 @@ export function placeWork(revisions: readonly Revision[], lesson: Lesson): Place
     if (task.kind === 'goal') {
       const isChanged = changed.has(task);
       if (forms.length === 0 && !isChanged) continue;
-      const goal = placeGoal(forms, task, lesson, step);
+      const goal = placeGoal(forms, lesson, step);
       const others = isChanged ? unplaced.flatMap(unplacedAttempts) : [];
       goals[step] = { ...goal, attempts: [...goal.attempts, ...others], isChanged };
       continue;
@@ -117,7 +118,7 @@ function locate(
       if (work === undefined) continue;
       if (optionsOf(work.answer?.choice).some((position) => position > old.parts.length))
         throw new Error(UNKNOWN_OPTION);
-      if (task !== undefined) found.get(task)?.push({ old, work, isCurrent, script: revision.script });
+      if (task !== undefined) found.get(task)?.push({ old, work, isCurrent });
       else if (work.answer ?? work.attempts) {
         unplaced.push(work);
         lostKinds.add(old.kind);
@@ -150,25 +151,26 @@ function placeAnswer(forms: readonly Found[], task: StoredTask): PlacedAnswer {
   };
 }
 
-function placeGoal(forms: readonly Found[], task: StoredTask, lesson: Lesson, step: number): PlacedGoal {
+function placeGoal(forms: readonly Found[], lesson: Lesson, step: number): PlacedGoal {
   const work = mergeTaskWork(forms.map((form) => form.work));
   const checksum = goalChecksum(lesson, step);
-  /** Work without a checksum records the goal's text, and the rest of it only as a part of the whole script. */
-  const isUnchanged = ({ old, work: { text }, script }: Found): boolean =>
-    text === lesson.steps[step - 1]?.challenge?.goal &&
-    script === describeLesson(lesson).revision.script &&
-    old.parts.join() === task.parts.join() &&
-    old.scenario?.commands === task.scenario?.commands;
+  const { challenge, expect = [] } = lesson.steps[step - 1] ?? {};
+  /** Work without a checksum omits parts of the goal, so any edit of the lesson may include the goal. */
+  const isUnchanged = ({ isCurrent, work: { text } }: Found): boolean =>
+    isCurrent && text === challenge?.goal;
   const attempts = (work.attempts ?? []).map((attempt): PlacedAttempt => {
     // A solution that was found within an earlier attempt has that attempt's time, but fewer moves.
     const sources = forms.filter((form) =>
       form.work.attempts?.some(({ at, moves }) => at === attempt.at && moves.length === attempt.moves.length),
     );
     const recorded = attempt.goalChecksum;
+    const hadOtherEvaluation = recorded === undefined && expect.some(hadEarlierStart);
+    const isSameGoal = !hadOtherEvaluation && (recorded ?? checksum) === checksum;
     return {
       ...attempt,
+      hadOtherEvaluation,
       goalText: goalTextOf(attempt, sources[0]?.work ?? work),
-      isCurrent: sources.some(({ isCurrent }) => isCurrent) && (recorded ?? checksum) === checksum,
+      isCurrent: isSameGoal && sources.some(({ isCurrent }) => isCurrent),
       isEdited: recorded === undefined ? !sources.some(isUnchanged) : recorded !== checksum,
       solution: solutionUse(work, attempt.at),
     };

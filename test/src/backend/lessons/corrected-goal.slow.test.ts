@@ -93,7 +93,7 @@ const EDITS = {
   cluster: fileWith({}, SETUP, { nodes: 5 }),
   'initial rules': fileWith({}, SETUP, { sandbox: true }),
   'text and rule': fileWith({ goal: 'Break it.', rule: 'one-vote' }),
-  'text and expectations': fileWith({ goal: 'Commit an entry.', expect: ['n1 has commit index 1'] }),
+  'text and expectations': fileWith({ goal: 'Write x.', expect: ['n1 stores x = 1', 'n1 leads'] }),
 };
 const MISSES = [
   ['at n1 set y 1', 'settle'],
@@ -135,12 +135,41 @@ test('the moves for a goal with another text and other expectations can reach th
 });
 
 test.each([
-  [4, 'a later step', { steps: [SETUP, GOAL, { say: 'Done.' }] }, 'notReached'],
-  [3, 'a later step', { steps: [SETUP, GOAL, { say: 'Done.' }] }, 'needsReview'],
-  [3, 'the title', { title: 'Week 1' }, 'notReached'],
-])('in version %i, after an edit of %s, a miss is graded as %4$s', async (version, _, settings, result) => {
+  [4, 'a later step', 'notReached', { steps: [SETUP, GOAL, { say: 'Done.' }] }],
+  [3, 'a later step', 'needsReview', { steps: [SETUP, GOAL, { say: 'Done.' }] }],
+  [3, 'the title', 'notReached', { title: 'Week 1' }],
+])('in version %i, after an edit of %s, a miss is graded as %s', async (version, _, result, settings) => {
   const revisions = linked(revisionsOn(fileWith(), MISSES[0]), version);
   expect(await grade(fileWith({}, SETUP, settings), revisions)).toMatchObject({ result });
+});
+
+test('in version 3, a miss needs review after the introduction of its goal was reworded', async () => {
+  const revisions = linked(revisionsOn(fileWith({ say: 'The value must be 2.' }), MISSES[1]), 3);
+  expect(await grade(EDITS.introduction, revisions)).toMatchObject({ result: 'needsReview' });
+});
+
+test.each([
+  [3, true, 'needsReview'],
+  [3, false, 'needsReview'],
+  [4, true, 'notReached'],
+])(
+  'in version %i, a miss of "new leader" (solved: %s) is graded as %s',
+  async (version, isSolved, result) => {
+    const lesson = lessonWith(['new leader']);
+    const revisions = linked(revisionsOn(lesson, MISSES[0], isSolved), version);
+    expect(await grade(lesson, revisions)).toMatchObject({ result });
+  },
+);
+
+test('the reader can replace a solution that only an earlier release has accepted', async () => {
+  const lesson = lessonWith(['new leader']);
+  const record = new WorkRecord(lesson);
+  record.absorb(linked(revisionsOn(lesson, MISSES[0], true), 3));
+  await record.verify(check);
+  expect(record.isGoalChanged(2)).toBe(true);
+  const moves = ['timeout n2', 'settle'].map((line) => ({ line, ok: true }));
+  record.addMoves(2, moves, true, 'Do it.');
+  expect(await grade(lesson, record.revisions)).toMatchObject({ result: 'reached' });
 });
 
 test('an attempt of version 3 counts if its window failed to notice the goal', async () => {
