@@ -60,6 +60,13 @@ export function answerText({ result, chosen, options }: AnswerResult): string {
   return `${ANSWER_TEXT[result]}${chosen === null ? '' : `: ${choiceText(chosen, options)}`}`;
 }
 
+/** Introduces the moves of an attempt that needs review. */
+export function seenGoalText(goal: string | null): string {
+  return goal === null
+    ? 'The link does not record the text that the student saw.'
+    : `The student saw: ${goal}`;
+}
+
 /** Returns whether the item is neither done nor forfeited. */
 export function isOpen(item: AnswerResult | GoalResult): boolean {
   if ('goal' in item) return item.result !== 'reached' && item.solution === 'unseen';

@@ -10,6 +10,7 @@ import {
   GOAL_TEXT,
   type GoalResult,
   SOLUTION_TEXT,
+  seenGoalText,
 } from '../../analysis/model/work-summary.ts';
 import { gradeAnswers } from '../../backend/lessons/grade-answers.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -174,9 +175,7 @@ function answerLines(answer: AnswerResult): string[] {
 function goalLines({ goal, result, reason, moves, attempts, hints, solution }: GoalResult): string[] {
   const moveLine = (line: string): string => `${pc.dim('>')} ${printable(line)}`;
   const attemptLines = attempts?.flatMap((attempt) => [
-    attempt.goal === null
-      ? 'The link does not record the text that the student saw.'
-      : `The student saw: ${printable(attempt.goal)}`,
+    printable(seenGoalText(attempt.goal)),
     ...attempt.moves.map(moveLine),
   ]);
   return [

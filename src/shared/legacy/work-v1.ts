@@ -12,6 +12,7 @@ import { upgradeLine } from './console-v1.ts';
 import { withTextModifiers } from './console-v2.ts';
 import { asWritten, sandboxInFormat1 } from './lesson-v1.ts';
 import { oldAnswer, oldGoal, upgradeAnswer, upgradeGoal } from './task-work.ts';
+import { hadEarlierStart } from './work-v3.ts';
 
 const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
 const workV1 = z.object({
@@ -85,7 +86,8 @@ function upgradeWork(old: WorkV1, lesson: Lesson, isSameScript: boolean): Stored
   const isEdited = !hasSameStructure(old, lesson) || !hasTitle(old, lesson) || !hasOptions(old, lesson);
   const revision = revisionWith(lesson, (step, kind) => {
     const [answer, goal] = [answers[step], old.goals[step]];
-    if (kind === 'goal') return goal && upgradeGoalV1(goal, isEdited);
+    const needsReview = isEdited || (lesson.steps[step - 1]?.expect ?? []).some(hadEarlierStart);
+    if (kind === 'goal') return goal && upgradeGoalV1(goal, needsReview);
     const options = lesson.steps[step - 1]?.question?.options ?? [];
     const texts = optionsOf(answer?.choice).map((position) => options[position - 1] ?? '');
     return answer && upgradeAnswer(answer, texts);
@@ -100,10 +102,10 @@ function upgradeWork(old: WorkV1, lesson: Lesson, isSameScript: boolean): Stored
   };
 }
 
-/** The work does not record the text of a goal, so after any edit of the lesson the goal may differ. */
-function upgradeGoalV1(goal: WorkV1['goals'][string], isEdited: boolean): Omit<TaskWork, 'text'> {
+/** The work does not record the text of a goal, so a review must not quote the present one. */
+function upgradeGoalV1(goal: WorkV1['goals'][string], needsReview: boolean): Omit<TaskWork, 'text'> {
   const work = upgradeGoal({ ...goal, moves: upgradeMoves(goal.moves) });
-  if (!isEdited) return work;
+  if (!needsReview) return work;
   return { ...work, attempts: work.attempts?.map((attempt) => ({ ...attempt, goalChecksum: null })) };
 }
 

@@ -164,7 +164,7 @@ function placeGoal(forms: readonly Found[], lesson: Lesson, step: number): Place
       form.work.attempts?.some(({ at, moves }) => at === attempt.at && moves.length === attempt.moves.length),
     );
     const recorded = attempt.goalChecksum;
-    const hadOtherEvaluation = recorded === undefined && expect.some(hadEarlierStart);
+    const hadOtherEvaluation = typeof recorded !== 'string' && expect.some(hadEarlierStart);
     const isSameGoal = !hadOtherEvaluation && (recorded ?? checksum) === checksum;
     return {
       ...attempt,

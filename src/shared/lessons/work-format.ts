@@ -23,7 +23,7 @@ const attempt = z.object({
   at: time,
   /** The goal as the reader saw it. Absent in work before version 4. */
   goalText: z.string().optional(),
-  /** See `goalChecksum`. Absent in work before version 4, or null if that shows only that the lesson has changed. */
+  /** See `goalChecksum`. Absent in work before version 4, or null if that shows only that the goal may have differed. */
   goalChecksum: z.string().nullable().optional(),
 });
 const taskWork = z.object({

@@ -63,7 +63,8 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
         ) : null}
         {prompt.isChanged ? (
           <Prose className="text-warn">
-            The lesson has changed, and your earlier moves do not reach this goal. Solve it again.
+            The lesson or its checks have changed, and your earlier moves do not reach this goal. Solve it
+            again.
           </Prose>
         ) : null}
         {objection ? <Prose className="text-warn">These moves do not count. {objection}</Prose> : null}

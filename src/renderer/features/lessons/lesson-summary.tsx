@@ -9,6 +9,7 @@ import {
   type GoalResult,
   isOpen,
   SOLUTION_TEXT,
+  seenGoalText,
 } from '../../../analysis/model/work-summary.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
@@ -59,7 +60,7 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
               {'ask' in item ? answerText(item) : goalText(item)}
             </Prose>
             {item.result === 'needsReview' ? <Prose className="lesson-aside">{item.reason}</Prose> : null}
-            {'ask' in item ? review(item) : null}
+            {'ask' in item ? review(item) : <Attempts attempts={item.attempts} />}
             {canReturn && (isOpen(item) || item.result === 'recorded') ? (
               <Button size="small" onClick={() => void actions.backInLesson({ step: item.step })}>
                 {'ask' in item ? 'Return to the question' : 'Return to the goal'}
@@ -70,6 +71,18 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
       </ol>
     </>
   );
+}
+
+function Attempts({ attempts = [] }: { attempts: GoalResult['attempts'] }) {
+  return attempts.map(({ goal, moves }, index) => (
+    // biome-ignore lint/suspicious/noArrayIndexKey: attempts have no identity, and the list is replaced as a whole.
+    <div key={index} className="my-1">
+      <Prose className="lesson-aside">{seenGoalText(goal)}</Prose>
+      <pre className="lesson-aside whitespace-pre-wrap wrap-anywhere font-mono" translate="no">
+        {moves.join('\n')}
+      </pre>
+    </div>
+  ));
 }
 
 function scoreText(answers: readonly AnswerResult[]): string {
