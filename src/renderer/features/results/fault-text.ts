@@ -26,8 +26,25 @@ export function targetsOf(fault: InjectedFault): NodeId[] {
   return [fault.nodeId, ...(fault.kind === 'link' ? fault.links.map((link) => link.fault.peer) : [])];
 }
 
-/** Describes the faults in their order. Consecutive equal faults on several nodes share a sentence. */
+/** More slow links than this, as between regions, are counted instead of named. */
+const NAMED_SLOW_LINKS_MAX = 3;
+
 export function faultSentences(faults: readonly InjectedFault[], view: ClusterView): string[] {
+  const slowLinks = new Set(faults.flatMap(slowedLinksOf));
+  if (slowLinks.size <= NAMED_SLOW_LINKS_MAX) return describeEach(faults, view);
+  const others = faults.filter((fault) => slowedLinksOf(fault).length === 0);
+  return [`${slowLinks.size} links are slowed.`, ...describeEach(others, view)];
+}
+
+/** Returns the names of the links of an active fault that only delays messages. */
+function slowedLinksOf(fault: InjectedFault): string[] {
+  if (fault.kind !== 'link' || fault.endedAt !== null) return [];
+  const isDelay = fault.links.every((link) => link.fault.effect.kind === 'delay');
+  return isDelay ? fault.links.map((link) => linkName(link)) : [];
+}
+
+/** Describes the faults in their order. Consecutive equal faults on several nodes share a sentence. */
+function describeEach(faults: readonly InjectedFault[], view: ClusterView): string[] {
   const groups: { fault: InjectedFault; nodeIds: NodeId[] }[] = [];
   for (const fault of faults.map((each) => withoutFormerMembers(each, view))) {
     const last = groups.at(-1);
