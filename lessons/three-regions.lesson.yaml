@@ -5,7 +5,7 @@ nodes: 5
 isolated: true
 timeouts: { n1: 600, n2: 700, n3: 800, n4: 900, n5: 1000 }
 steps:
-  - show: clients
+  - show: nodes
     say: >-
       n1 and n2 are in Virginia, n3 and n4 in Oregon, and n5 in Singapore. Simulated delays will make a round trip take
       60 ms between Virginia and Oregon, and 200 ms to Singapore.
@@ -16,8 +16,10 @@ steps:
       slow n4 n5 100
       ]
     expect: n5 leads
-    happened: n5 leads from Singapore. The client's own link has no delay, so its bars show only the time in the cluster.
-  - ask: Alice writes to the leader in Singapore. How long does her write take at least?
+    happened: n5 leads from Singapore.
+  - say: Only the links between nodes are delayed, so a client's operations will show the time spent in the cluster.
+  - show: clients
+    ask: Alice writes to the leader in Singapore. How long does her write take at least?
     options: [60 ms, 200 ms, 800 ms]
     answer: 2
     because: The leader needs two other nodes for a majority. It contacts all four in parallel, and each is 200 ms away.

@@ -1,5 +1,6 @@
 // Takes a reader through a lesson on real nodes, and restores the cluster afterwards.
 
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from '../../analysis/model/choice.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
@@ -22,6 +23,7 @@ import {
 } from './perform-lesson.ts';
 
 export interface ClusterLessonOptions extends PerformLessonOptions {
+  engine: ClusterEngine;
   /** Ends all faults. */
   heal: () => Promise<void>;
   workload: Pick<Workload, 'current' | 'stop' | 'ended' | 'appPrefix'>;
@@ -67,7 +69,9 @@ export class ClusterLesson {
     this.#transcript = transcript;
     const { signal } = this.#stopping;
     const reader: LessonReader = {
-      show: (view) => {
+      show: (requested) => {
+        // Only Quorumlab's nodes report the requests that the lanes draw.
+        const view = requested === 'clients' && options.engine !== 'quorumlab' ? 'stage' : requested;
         if (!signal.aborted) this.#transcript.show({ show: { at: wallClockMs(), view } });
       },
       stop: async (stop) => {

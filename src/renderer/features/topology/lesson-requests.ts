@@ -7,8 +7,9 @@ import { milliseconds } from '../../model/text/format.ts';
 /** A faster reply is shown without its time. */
 const SLOW_MS = 100;
 
-/** Returns undefined if there are none. */
+/** Returns undefined if there are none, or if the clients' lanes show them. */
 export function lessonRequests(lesson: LessonView | null): ShownRequest[] | undefined {
+  if (lesson?.show?.view === 'clients') return undefined;
   const requests = (lesson?.lines ?? []).flatMap((each, number): ShownRequest[] => {
     if (each.kind !== 'did' || !isRequest(each.line)) return [];
     const { line, ok, reply, receipt } = each;

@@ -15,4 +15,5 @@ test("the client's card lists Redis commands, also one that received no reply", 
     '2 from n2',
     'ERR from n2',
   ]);
+  expect(lessonRequests({ lines, show: { view: 'clients' } })).toBeUndefined();
 });
