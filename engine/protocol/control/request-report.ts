@@ -54,6 +54,8 @@ export interface RequestReport extends RequestSummary {
   reply?: ReplySummary & { at: number; isAfterClose?: true };
   /** The time at which the connection closed without the reply. */
   closedAt?: number;
+  /** The time at which the client closed its side of the connection before the reply. */
+  clientEndedAt?: number;
   fault?: RequestFault;
 }
 

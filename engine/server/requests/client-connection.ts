@@ -400,6 +400,7 @@ export class ClientConnection implements GatedConnection {
   #receiveEnd(): void {
     if (!this.#discarding) this.#handler?.onEnd();
     this.hasClientEnded = true;
+    this.reports?.clientEnded();
     this.#inputEnded = true;
     this.#askForFlush();
   }

@@ -195,10 +195,18 @@ export class ConnectionReports {
     }
   }
 
+  /** Notes that the client has closed its side, as it does when it stops waiting. */
+  clientEnded(): void {
+    this.#updateOpen({ clientEndedAt: this.#reporter.clock.wallTime() });
+  }
+
   /** The open requests stay, because their writes can still be appended and applied. */
   closed(): void {
-    const closedAt = this.#reporter.clock.wallTime();
+    this.#updateOpen({ closedAt: this.#reporter.clock.wallTime() });
+  }
+
+  #updateOpen(changes: Partial<RequestReport>): void {
     for (const request of [...this.#open.values(), this.#expected])
-      if (request !== null) this.#reporter.update(request.report, { closedAt });
+      if (request !== null) this.#reporter.update(request.report, changes);
   }
 }

@@ -31,6 +31,8 @@ export interface ClientRequest extends RequestSummary {
   appliedAs?: number;
   /** `isAfterClose`: the client had closed its side of the connection, so it may not have read the reply. */
   reply?: ReplySummary & { at: number; isAfterClose?: true };
+  /** When the client closed its side of the connection, if that was before the reply. */
+  clientEndedAt?: number;
   /** Why there is no reply. Unless `isCertain`, the node may have sent one without reporting it. */
   noReply?: { at: number; reason: string; isCertain: boolean };
   /** The ID of an earlier write with the same content and client name, whose outcome its client did not learn. */

@@ -54,6 +54,7 @@ export const isClientRequest = shape({
   isStale: flag,
   isFromConsole: flag,
   read: oneOf(shape({ index: integer, term: integer }), undefined),
+  clientEndedAt: oneOf(time, undefined),
   committedAt: oneOf(time, undefined),
   isUnchanged: flag,
   appliedAs: oneOf(integer, undefined),

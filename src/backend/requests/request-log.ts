@@ -274,6 +274,7 @@ function withReport(known: ClientRequest, report: RequestReport, leadMs: number)
   if (applied !== undefined && applied.resultIndex !== entry?.index) changed.appliedAs = applied.resultIndex;
   else if (applied?.isUnchanged) changed.isUnchanged = true;
   if (read !== undefined) changed.read = read;
+  if (report.clientEndedAt !== undefined) changed.clientEndedAt ??= report.clientEndedAt + leadMs;
   if (committedAt !== undefined)
     changed.committedAt = Math.min(known.committedAt ?? Infinity, committedAt + leadMs);
   if (fault !== undefined)

@@ -37,7 +37,7 @@ export function requestLanes(
       detail: requestDetail(request),
       description: request.text,
       from: at,
-      to: (reply ?? noReply)?.at ?? null,
+      to: request.clientEndedAt ?? (reply ?? noReply)?.at ?? null,
       outcome: !isAnswered ? 'unknown' : reply.kind === 'ok' ? 'ok' : 'failed',
       effectAt: times.get(request),
       index: (request.entry ?? request.read)?.index,
@@ -81,6 +81,7 @@ function asOf(request: ClientRequest, at: number): ClientRequest {
   const known: ClientRequest = past;
   const isCommitted = committedAt !== undefined && committedAt <= at;
   const hasEnded = ((reply ?? noReply)?.at ?? Infinity) <= at;
+  if ((known.clientEndedAt ?? 0) > at) delete known.clientEndedAt;
   if (hasEnded) Object.assign(known, { reply, noReply });
   else delete known.read;
   if (isCommitted) Object.assign(known, { entry, committedAt, appliedAs, isUnchanged });

@@ -51,7 +51,7 @@ function withoutQuotes(text: string): string {
 }
 
 export function requestDetail({ node, at, reply, fault }: ClientRequest): string {
-  if (reply === undefined || fault !== undefined) return `n${node}`;
+  if (reply === undefined || reply.isAfterClose || fault !== undefined) return `n${node}`;
   const ms = reply.at - at;
   if (ms < SHOWN_MS_MIN) return `n${node}`;
   const duration = ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
@@ -75,6 +75,7 @@ function endNote(request: ClientRequest): string | false {
   if (fault?.kind === 'lose-request') return 'request lost';
   if (fault?.kind === 'lose-reply' && noReply !== undefined) return 'reply lost';
   const held = fault?.kind === 'hold-request' && 'held';
+  if (request.clientEndedAt !== undefined) return held ? 'held, no reply' : 'client left';
   if (reply === undefined && noReply === undefined) return held || 'waiting';
   if (isInDoubt(request))
     return `${held ? 'held, ' : ''}${reply?.kind === 'timeout' ? 'timed out' : 'no reply'}`;

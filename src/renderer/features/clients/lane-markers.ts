@@ -9,7 +9,7 @@ const EARLIER_MAX = 2;
 
 /** `firstAt` is the start of the first operation. */
 export function laneMarkers(feed: readonly FeedItem[], firstAt: number): LaneMarker[] {
-  const markers = feed.flatMap(markerOf);
+  const markers = feed.flatMap(markerOf).sort((left, right) => left.at - right.at);
   const earlier = markers.filter(({ at }) => at < firstAt);
   const lasting = earlier.slice(earlier.findLastIndex(({ kind }) => kind === 'recovery') + 1);
   const context = lasting.some(({ kind }) => kind === 'fault') ? lasting.slice(-EARLIER_MAX) : [];
@@ -22,6 +22,13 @@ function markerOf(item: FeedItem): LaneMarker | [] {
     return { at, kind: 'election', text: `n${item.nodeId} elected` };
   if (item.source !== 'action' || item.action.outcome === 'failed') return [];
   const { action } = item;
+  // A kill at a kill point is recorded after the exit, which can follow the next election.
+  if (action.kind === 'killAt')
+    return {
+      at: action.since ?? at,
+      kind: 'fault',
+      text: subject(action.nodeIds, `killed ${action.point.replace('-', ' ')}`),
+    };
   if (isFaultAction(action)) {
     const nodeIds = action.kind === 'partition' ? separatedBy(action.groups) : action.nodeIds;
     const text = faultClause({ ...action, nodeIds }, true).replace(/ (was|were) /, ' ');

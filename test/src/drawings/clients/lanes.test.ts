@@ -141,6 +141,42 @@ test('a stale read points to the write that it missed, and a recording has both 
     expect(recorded).toMatchObject({ client: 'bob', words: 'get x', missed: { words: 'set x → OK' } });
   }));
 
+test('a held write ends when its client leaves, and takes effect after a newer one', () =>
+  onCluster(1, async () => {
+    await run('hold-request alice');
+    await execute('alice: at leader set x old');
+    const leftAt = wallClockMs();
+    for (const line of ['alice: set x new', 'release-request', 'bob: get x']) {
+      await sleep(10);
+      await run(line);
+    }
+    const [late, newer, read] = requestLanes(await readRequests(), LIVE).operations;
+    expect(late).toMatchObject({ outcome: 'unknown', note: 'held, no reply', to: leftAt });
+    expect(late.effectAt).toBeGreaterThan(newer.to);
+    expect(read.words).toBe('get x → old');
+  }));
+
+test('after a loss of acknowledged writes, only the operations that prove it are witnesses', () =>
+  onCluster(1, async () => {
+    await run('alice: set other 1');
+    await sleep(500);
+    for (const nodeId of nodeIds()) await execute(`fault n${nodeId} sync-lies`);
+    for (const value of [1, 2, 3, 4]) {
+      await run(`alice: set x ${value}`);
+      await sleep(10);
+    }
+    for (const line of ['power-cut all --discard', 'restart n1', 'restart n2', 'restart n3'])
+      await execute(line);
+    await allUp();
+    await run('bob: get x');
+    await sleep(1500);
+    const { operations } = requestLanes(await readRequests(), LIVE, view.judgement.witnesses);
+    expect(operations.filter(({ isWitness }) => isWitness)).toMatchObject([
+      { words: 'set x 4 → OK' },
+      { words: 'get x → (nil)', missed: { words: 'set x 4 → OK' } },
+    ]);
+  }));
+
 test('of 100,000 requests on 200 connections, the drawing has the latest and the last typed one', () => {
   const requests = Array.from({ length: 100_000 }, (_, id) => ({
     ...{ id, at: id, node: 1, command: 'get', text: 'get x', keys: ['x'], isWrite: false },
