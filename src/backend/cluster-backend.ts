@@ -58,8 +58,10 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   };
   const parts = createParts({ ...options, checkGoals }, cluster, platform, info);
   const started = parts.supervisor.startAll();
-  parts.lessons.clean(started);
-  if (!options.sandbox) parts.experiment.clean(started);
+  if (!options.startsEmpty) {
+    parts.lessons.clean(started);
+    if (!options.sandbox) parts.experiment.clean(started);
+  }
   void started.then(() => {
     cluster.onNote((text) => {
       parts.recorder.notice(text, null, { isNotable: true });

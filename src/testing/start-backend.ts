@@ -28,6 +28,7 @@ export async function startBackend(
     ports: 'any',
     lessonsDir,
     startsIdle: true,
+    startsEmpty: true,
     nodeSettings: { statusIntervalMs: STATUS_INTERVAL_MS, logSegmentBytes: SEGMENT_BYTES, ...tls },
     dial: tls && createTlsDial(clientTlsOf(tls)),
   });

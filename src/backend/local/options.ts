@@ -25,6 +25,8 @@ export interface PanelHostOptions {
   keepsFirstTimeout?: true;
   /** Set if a new cluster must stay empty. The user can still switch the demo load on. */
   startsIdle?: true;
+  /** Skips the search for keys that an earlier launch has left, because the cluster is new. */
+  startsEmpty?: boolean;
   isSearchDisabled?: boolean;
   /** Settings of every node, which replace the app's. */
   nodeSettings?: object | undefined;

@@ -298,6 +298,13 @@ describe('the test library', () => {
     expect(Number(line)).toBeLessThan(0.5);
   });
 
+  test('leaves no timer that keeps the runner alive after an immediate stop', async () => {
+    const { line } = await startRunner(`
+      await (await startCluster({ nodes: 1 })).stop();
+      console.log(process.getActiveResourcesInfo().includes('Timeout'))`);
+    expect(line).toBe('false');
+  });
+
   test('survives the deletion of the working directory', async () => {
     const { line } = await startRunner(`
       const { mkdtempSync, rmdirSync } = await import('node:fs');
