@@ -9,7 +9,7 @@ test('a lesson on real nodes is answered, presented and replayed', async ({ page
   const panel = new PanelPage(page);
   await panel.ready();
   await panel.button('Lessons').click();
-  await page.getByTestId('lessons').getByText('The leader dies').click();
+  await page.getByTestId('lessons').getByText('The leader dies', { exact: true }).click();
   const lesson = page.getByTestId('lesson');
   const onward = lesson.getByRole('button', { name: 'Continue' });
   const goOn = async () => {
