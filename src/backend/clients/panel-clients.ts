@@ -15,9 +15,11 @@ const ONE_NODE_DEADLINE_MS = 3_000;
 /** The cluster as it is now. Its id keeps clients from another one, which may take the port of a dead node. */
 export type OwnCluster = () => Pick<ClientOptions, 'addresses' | 'clusterId'>;
 
+type Observe = (client: Client, name: string | undefined) => Client;
+
 export class PanelClients {
   readonly #cluster: OwnCluster;
-  readonly #observe: (client: Client) => Client;
+  readonly #observe: Observe;
   readonly #timing: () => Timing;
   readonly #dial: Dial;
   /** For what people do. */
@@ -26,7 +28,7 @@ export class PanelClients {
   #probe: Client;
 
   /** `observe`: sees what a person does with it. */
-  constructor(cluster: OwnCluster, observe: (client: Client) => Client, timing: () => Timing, dial: Dial) {
+  constructor(cluster: OwnCluster, observe: Observe, timing: () => Timing, dial: Dial) {
     this.#dial = dial;
     this.#cluster = cluster;
     this.#observe = observe;
@@ -86,6 +88,6 @@ export class PanelClients {
     // The pace may change between two calls.
     const deadlineMs = () => pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing());
     // Values are shown as they are stored, with all their digits.
-    return this.#observe(this.connect({ ...this.#cluster(), name, deadlineMs, json: 'text' }));
+    return this.#observe(this.connect({ ...this.#cluster(), name, deadlineMs, json: 'text' }), name);
   }
 }

@@ -83,7 +83,8 @@ export function createObserverParts(
   });
   const clients: PanelClients = new PanelClients(
     () => ownCluster(supervisor, folder),
-    judge.observe,
+    // A fault can hold a named client's request in a healthy cluster, so its wait is no outage.
+    (client, name) => (name === undefined ? judge.observe(client) : judge.observeOneNode(client)),
     () => supervisor.timing,
     platform.dial,
   );
