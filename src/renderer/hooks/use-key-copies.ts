@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react';
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { WriteOutcome } from '../../analysis/model/typed-write.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { Panel } from '../actions/panel.ts';
 import { type ComparedCopies, CopyComparison } from '../model/cluster/key-copies.ts';
@@ -81,7 +82,7 @@ function followCopies(
   };
   const subscriptions = [
     cluster.store.subscribe(({ view }, before) => {
-      if (view?.writes?.at(-1)?.outcome !== before.view?.writes?.at(-1)?.outcome) readSoon();
+      if (latestOutcome(view) !== latestOutcome(before.view)) readSoon();
     }),
     ui.subscribe(({ keyLooks }, before) => {
       if (keyLooks !== before.keyLooks) readSoon();
@@ -93,6 +94,11 @@ function followCopies(
     clearTimeout(timer);
     for (const unsubscribe of subscriptions) unsubscribe();
   };
+}
+
+/** Skips writes that are still pending, such as another client's held one. */
+function latestOutcome(view: ClusterView | null): WriteOutcome | null | undefined {
+  return view?.writes?.findLast(({ outcome }) => outcome !== null)?.outcome;
 }
 
 function stateOf({ nodes }: ClusterView): string {
