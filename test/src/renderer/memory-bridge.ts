@@ -31,7 +31,7 @@ type Answers = { [C in CallChannel]?: (argument: CallArgument<C>) => CallResult<
 export class MemoryBridge implements Bridge {
   view: ClusterView;
   readonly calls: { channel: CallChannel; argument: unknown }[] = [];
-  readonly answers: Answers = {};
+  readonly answers: Answers = { 'keys:copies': () => null };
   /** While set, every call fails with it. */
   broken: string | null = null;
   /** Of the host, in milliseconds since 1970. */
