@@ -444,7 +444,9 @@ export class ClientConnection implements GatedConnection {
       if (this.#closed) return;
     }
     if (this.#discarding) return;
-    const { outstanding } = this.#ring;
+    // Grouped replies wait for the rest of their read, so their number must not keep it from being read.
+    const awaitsRest = this.#groupedFrom !== null && this.#isReadUnfinished;
+    const outstanding = awaitsRest ? 0 : this.#ring.outstanding;
     const isAdmitted = this.#isAdmitted(requestBytes);
     if (this.#inflow.isPaused) {
       // Goes on at half of each limit, so that a busy client does not stop and start with every request.
