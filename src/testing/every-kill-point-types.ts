@@ -70,6 +70,8 @@ export interface KillPointSummary {
   skipped: number;
   /** The runs that passed. */
   runs: SweepRun[];
+  /** The writes that were not struck, because the nodes rejected them without a fault. Absent if there are none. */
+  rejected?: { client: string; nth: number; text: string }[];
 }
 
 /** A file that explains a failure, or the reason why it is missing. */

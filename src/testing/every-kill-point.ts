@@ -25,13 +25,18 @@ interface PlannedRun {
   write?: PlannedWrite;
 }
 
+interface Plan {
+  all: PlannedRun[];
+  rejected: NonNullable<KillPointSummary['rejected']>;
+}
+
 export async function runEveryKillPoint(
   body: KillPointBody,
   options: SweepOptions,
 ): Promise<KillPointSummary> {
   checkSweepArguments(body, options);
   const { only, runsMax = Infinity, bail = true } = options;
-  const all = only ? [{ only }] : await planRuns(body, options);
+  const { all, rejected } = only ? { all: [{ only }], rejected: [] } : await planRuns(body, options);
   const planned = all.slice(0, runsMax);
   const runs: SweepRun[] = [];
   const failures: KillPointError[] = [];
@@ -44,15 +49,24 @@ export async function runEveryKillPoint(
     }
   }
   if (failures.length > 0) throw joinFailures(failures, planned.length);
-  return { passed: runs.length, skipped: all.length - planned.length, runs };
+  return {
+    passed: runs.length,
+    skipped: all.length - planned.length,
+    runs,
+    ...(rejected.length > 0 && { rejected }),
+  };
 }
 
 /** Throws if the runs without a fault have no write, or too many. */
-async function planRuns(body: KillPointBody, options: SweepOptions): Promise<PlannedRun[]> {
+async function planRuns(body: KillPointBody, options: SweepOptions): Promise<Plan> {
   const { points = KILL_POINTS, runsMax } = options;
   const first = await inStep('Run without a fault', () => runWithoutFault(body, options), options);
   const second = await inStep('Run without a fault again', () => runWithoutFault(body, options), options);
-  const writes = planWrites(first.attempts, second.attempts);
+  const sent = planWrites(first.attempts, second.attempts);
+  const writes = sent.filter(({ isRejected }) => !isRejected);
+  const rejected = sent
+    .filter(({ isRejected }) => isRejected)
+    .map(({ client, nth, text }) => ({ client, nth, text }));
   const count = writes.length * points.length;
   if (count === 0) {
     throw new Error(
@@ -64,9 +78,10 @@ async function planRuns(body: KillPointBody, options: SweepOptions): Promise<Pla
       `The body's ${writes.length} writes need ${count} runs, and the limit is ${RUNS_MAX_DEFAULT}. Select fewer with "prefix" or "setup", or set "runsMax".${seenWritesText(first.seen)}`,
     );
   }
-  return writes.flatMap((write) =>
+  const all = writes.flatMap((write) =>
     points.map((point: SweepPoint) => ({ only: { point, client: write.client, nth: write.nth }, write })),
   );
+  return { all, rejected };
 }
 
 async function tryRun(

@@ -18,6 +18,7 @@ import {
   NAME_CLIENTS,
   repeatHint,
   strikeText,
+  unfinishedLateText,
   unsupportedText,
   writeName,
 } from './sweep-text.ts';
@@ -68,6 +69,8 @@ export function runWithFault(
 ): Promise<SweepRun | null> {
   return runBody<SweepRun | null>(body, run, options, (observed) => {
     const { outcome, attempts, hasFailed } = observed;
+    const unfinished = unfinishedLateText(attempts, run);
+    if (unfinished !== null) return hasFailed || isLastTry ? { error: unfinished } : { result: null };
     const struck = struckIn(observed, run);
     const strike = struck && strikeText(struck, outcome.hasFired ? outcome.nodeId : undefined);
     if (hasFailed && strike) return { error: `The body failed after ${strike}` };
@@ -135,8 +138,9 @@ async function runBody<T>(
     const failure = await call(body);
     cluster.disarmKill(BODY_ENDED);
     const outcome = await armed.outcome;
-    const verdict = check({ outcome, attempts: new Attempts(outcome.journal), hasFailed: failure !== null });
-    const unsupported = await unsupportedIn(cluster, options);
+    const attempts = new Attempts(outcome.journal);
+    const verdict = check({ outcome, attempts, hasFailed: failure !== null });
+    const unsupported = await unsupportedIn(cluster, attempts, options);
     if ('result' in verdict && unsupported.length === 0) return verdict.result;
     const lines = [
       ...('error' in verdict ? [verdict.error] : []),
@@ -149,10 +153,15 @@ async function runBody<T>(
 }
 
 /** Resolves to the scripts and missing commands on keys that the program has sent, and that the options do not allow. */
-async function unsupportedIn(cluster: RunningTestCluster, options: SweepOptions): Promise<string[]> {
+async function unsupportedIn(
+  cluster: RunningTestCluster,
+  attempts: Attempts,
+  options: SweepOptions,
+): Promise<string[]> {
   const allowed = (options.allowUnsupported ?? []).map((name) => name.toLowerCase());
   const { requests } = await readRequests(cluster.backend, 0);
-  const commands = new Set(requests.map(({ command }) => command));
+  // The list can drop requests, and the journal ends with a kill.
+  const commands = new Set([...attempts.unsupported, ...requests.map(({ command }) => command)]);
   return [...commands].filter((name) => MISSING_COMMANDS.has(name) && !allowed.includes(name));
 }
 

@@ -9,6 +9,8 @@ export interface PlannedWrite {
   text: string;
   /** Whether one of its attempts changed a key, in each run that had the write. */
   changes: boolean[];
+  /** Whether the nodes rejected every attempt before proposing it, so that it has no entry to strike. */
+  isRejected: boolean;
   /** Returns whether an attempt has the same command, and the same of the keys that both runs wrote. */
   matches(attempt: Attempt): boolean;
 }
@@ -33,7 +35,15 @@ export function planWrites(first: readonly Attempt[], second: readonly Attempt[]
       const count = (counts.get(signature) ?? 0) + 1;
       counts.set(signature, count);
       const matches = (attempt: Attempt): boolean => signatureOf(attempt) === signature;
-      const write = planned.get(`${count} ${signature}`) ?? { client, nth, text, changes: [], matches };
+      const write = planned.get(`${count} ${signature}`) ?? {
+        client,
+        nth,
+        text,
+        changes: [],
+        isRejected: true,
+        matches,
+      };
+      write.isRejected &&= attempts.every(({ isRejected }) => isRejected);
       write.changes.push(attempts.some(({ changed }) => hasChanged(changed)));
       planned.set(`${count} ${signature}`, write);
     }
@@ -41,7 +51,7 @@ export function planWrites(first: readonly Attempt[], second: readonly Attempt[]
   return [...planned.values()];
 }
 
-/** Groups the selected attempts by write. It omits a write that the node only rejected, which has no entry to strike. */
+/** Groups the selected attempts by write. */
 function writesOf(run: readonly Attempt[]): [Attempt, ...Attempt[]][] {
   const writes = new Map<string, [Attempt, ...Attempt[]]>();
   for (const attempt of run.filter(({ isSelected }) => isSelected)) {
@@ -50,6 +60,5 @@ function writesOf(run: readonly Attempt[]): [Attempt, ...Attempt[]][] {
     if (attempts === undefined) writes.set(name, [attempt]);
     else attempts.push(attempt);
   }
-  const isRejected = ({ hasEnded, changed }: Attempt): boolean => hasEnded && changed === undefined;
-  return [...writes.values()].filter((attempts) => !attempts.every(isRejected));
+  return [...writes.values()];
 }

@@ -1,5 +1,5 @@
 // The titles and the messages of a sweep's runs.
-import type { Attempt, SweepPoint } from '../../engine/protocol/control/sweep.ts';
+import type { Attempt, Attempts, SweepPoint } from '../../engine/protocol/control/sweep.ts';
 import type { OnlyRun, SweepRun } from './every-kill-point-types.ts';
 
 const LISTED_MAX = 20;
@@ -32,6 +32,12 @@ export function strikeText(run: SweepRun, killedNode: number | undefined): strin
     ? `It was executed after: ${run.overtakenBy}`
     : 'It was never executed, because no other write changed its keys.';
   return `the request of ${write} was delayed: ${run.text}\n${end}`;
+}
+
+/** Returns null unless a write has overtaken the late request, and the late request's node has not executed it. */
+export function unfinishedLateText({ struck, overtaking }: Attempts, run: OnlyRun): string | null {
+  if (run.point !== 'late-request' || overtaking === undefined || struck?.hasEnded !== false) return null;
+  return `The point late-request of ${writeName(run)} was not tested: ${struck.text}\nIts node did not execute it before the body ended, so the reply to this write was withheld: ${overtaking.text}\nThe body must await that write, and must not kill or pause that node before it.`;
 }
 
 export function repeatHint({ point, client, nth, attempt }: OnlyRun): string {

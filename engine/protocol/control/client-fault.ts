@@ -25,13 +25,21 @@ export interface ClientFaultTrigger {
 }
 
 /** The request that a fault has struck. */
-export interface Strike {
+export interface TriggerStrike {
   triggerId: number;
   /** The connection's name, or an empty string. */
   client: string;
   /** The command, with long keys and values abridged. */
   text: string;
 }
+
+/** A sweep has struck a request with a fault of the client's link, or has released its late request. */
+export interface SweepStrike {
+  fault: ClientFault;
+  isRelease: boolean;
+}
+
+export type Strike = TriggerStrike | SweepStrike;
 
 /** Lets all armed nodes share one count and one strike. Its calls are synchronous. */
 export interface TriggerTokens {

@@ -54,9 +54,11 @@ export type JournalRecord =
   | ({ type: 'arrived' } & ArrivedWrite)
   /** The follower `from` sends the write to the leader, at this offset in its next `Propose`. */
   | { type: 'forwarded'; id: string; from: number; offset: number }
-  /** `changed` is absent if the node has not applied the write. */
-  | { type: 'ended'; id: string; changed?: ChangedKeys }
-  | { type: 'struck'; id: string };
+  /** `changed` is absent if the node has not applied the write. `isRejected`: it has not even proposed it. */
+  | { type: 'ended'; id: string; changed?: ChangedKeys; isRejected?: boolean }
+  | { type: 'struck'; id: string }
+  /** A client has sent a script, or a command on keys that a node lacks. Unlike a request's report, this is never dropped. */
+  | { type: 'unsupported'; command: string };
 
 /** The journal that all armed nodes share. Its calls are synchronous, and do nothing once the parent has taken it. */
 export interface SweepJournal {
@@ -70,6 +72,7 @@ export interface Attempt extends ArrivedWrite {
   nth: number;
   forwarded?: { from: number; offset: number };
   hasEnded: boolean;
+  isRejected?: boolean;
   changed?: ChangedKeys;
 }
 
@@ -84,6 +87,7 @@ export class Attempts {
   struck: Attempt | undefined;
   /** The first write with other content that changed a key of the struck one after the strike. */
   overtaking: Attempt | undefined;
+  readonly unsupported = new Set<string>();
   readonly #byId = new Map<string, Attempt>();
   readonly #lastOfClient = new Map<string, Attempt>();
 
@@ -98,6 +102,7 @@ export class Attempts {
   add(records: readonly JournalRecord[]): void {
     for (const record of records) {
       if (record.type === 'arrived') this.#number(record);
+      else if (record.type === 'unsupported') this.unsupported.add(record.command);
       else this.#update(record);
     }
   }
@@ -114,13 +119,14 @@ export class Attempts {
     this.#lastOfClient.set(write.client, attempt);
   }
 
-  #update(record: Exclude<JournalRecord, { type: 'arrived' }>): void {
+  #update(record: Exclude<JournalRecord, { type: 'arrived' | 'unsupported' }>): void {
     const attempt = this.get(record.id);
     if (attempt === undefined) return;
     if (record.type === 'struck') this.struck ??= attempt;
     else if (record.type === 'forwarded') attempt.forwarded = { from: record.from, offset: record.offset };
     else {
       attempt.hasEnded = true;
+      attempt.isRejected = record.isRejected === true;
       if (record.changed !== undefined) attempt.changed = record.changed;
       if (this.struck !== undefined && overtakes(attempt, this.struck)) this.overtaking ??= attempt;
     }

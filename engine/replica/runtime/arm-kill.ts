@@ -64,6 +64,7 @@ function strikerOf(parts: KillParts, { sweep, keys, tokenPath }: KillTrigger): S
     keys,
     target: sweep.target,
     claim: () => parts.tokens?.claim(tokenPath) === true,
+    onStrike: (strike) => parts.interceptor?.onStrike(strike),
   });
 }
 

@@ -172,6 +172,7 @@ export class RespDispatcher implements RespSink {
       if (rejected.length < REJECTED_MAX) rejected.push({ name, after: queued.length });
     }
     this.#reportRejected(name);
+    session.connection.interceptor?.rejected(name);
     session.answer(reply);
   }
 

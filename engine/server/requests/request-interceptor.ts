@@ -40,6 +40,8 @@ export interface IsolatedWrites {
   includes(request: ArrivedRequest): boolean;
   /** Executes the write, whose connection is suspended, and resumes the connection after the result. */
   execute(request: ArrivedRequest): void;
+  /** Notes a command that the node has rejected without executing it. */
+  rejected?(command: string): void;
   stop?(): void;
 }
 
@@ -61,7 +63,8 @@ export function mayChange(request: ArrivedRequest, keys: KillTrigger['keys']): b
 
 export class RequestInterceptor {
   readonly #tokens: TriggerTokens;
-  readonly #onStrike: (strike: Strike) => void;
+  /** Reports a strike to the parent. */
+  readonly onStrike: (strike: Strike) => void;
   #triggers: readonly ClientFaultTrigger[] = [];
   #isolated: IsolatedWrites | null = null;
   /** By trigger ID. */
@@ -69,7 +72,7 @@ export class RequestInterceptor {
 
   constructor(tokens: TriggerTokens, onStrike: (strike: Strike) => void) {
     this.#tokens = tokens;
-    this.#onStrike = onStrike;
+    this.onStrike = onStrike;
   }
 
   /** While this is false, the protocols need not call `intercept`. */
@@ -88,6 +91,10 @@ export class RequestInterceptor {
     this.#isolated = writes;
   }
 
+  rejected(command: string): void {
+    this.#isolated?.rejected?.(command);
+  }
+
   /** Replaces the triggers. Held requests stay held. */
   arm(triggers: readonly ClientFaultTrigger[]): void {
     this.#triggers = triggers;
@@ -98,7 +105,7 @@ export class RequestInterceptor {
     const trigger = this.#claimTrigger(request);
     if (trigger === undefined) return this.#executeAlone(request);
     const { connection, slot, description } = request;
-    this.#onStrike({ triggerId: trigger.id, client: description.clientName, text: description.text });
+    this.onStrike({ triggerId: trigger.id, client: description.clientName, text: description.text });
     connection.reports?.struck(slot, trigger.fault);
     request.suspend();
     switch (trigger.fault) {

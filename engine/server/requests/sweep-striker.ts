@@ -3,6 +3,7 @@
 
 import type { ChangeHistory } from '../../kv/change-history.ts';
 import type { Clock } from '../../platform/clock.ts';
+import type { ClientFault, SweepStrike } from '../../protocol/control/client-fault.ts';
 import type { KillTrigger } from '../../protocol/control/kill-point.ts';
 import {
   type Attempt,
@@ -13,12 +14,14 @@ import {
   type SweepJournal,
   type SweepTarget,
 } from '../../protocol/control/sweep.ts';
+import { MISSING_COMMANDS } from '../../protocol/redis/missing-commands.ts';
 import { type ArrivedRequest, type IsolatedWrites, mayChange } from './request-interceptor.ts';
 
-/** Nodes cannot notify each other, so one that waits for another's record reads the journal at this interval. */
+/**
+ * A node that waits for another's record reads the journal at this interval, because the parent may be blocked and the
+ * peers cut off. The interval changes how long the wait takes, and never the order of the writes.
+ */
 const POLL_MS = 2;
-/** A reply waits at most this long for the late request, whose node may be down or paused. */
-const LATE_WAIT_MS_MAX = 10_000;
 
 export interface SweepStrikerParts {
   nodeId: number;
@@ -30,6 +33,7 @@ export interface SweepStrikerParts {
   target: SweepTarget | null;
   /** Returns true for only one call on any node. */
   claim(): boolean;
+  onStrike(strike: SweepStrike): void;
 }
 
 export class SweepStriker implements IsolatedWrites {
@@ -39,6 +43,7 @@ export class SweepStriker implements IsolatedWrites {
   #appended: { id: string; index: number } | undefined;
   /** Ends the wait of the late request, if this node holds it. */
   #cancelPoll: (() => void) | undefined;
+  #isStopped = false;
 
   constructor(parts: SweepStrikerParts) {
     this.#parts = parts;
@@ -59,12 +64,11 @@ export class SweepStriker implements IsolatedWrites {
     this.#record({ type: 'arrived', id, client, command, text, keys: named, fingerprint, isSelected });
     const point = this.#isTarget(this.#attempts.get(id)) ? target?.point : undefined;
     if (point === 'lose-request' && this.#claim(id)) {
-      connection.reports?.struck(slot, 'lose-request');
-      connection.sever(slot - 1);
+      this.#sever(request, 'lose-request');
     } else if (point === 'late-request' && this.#claim(id)) {
       this.#delay(id, request);
     } else if (point === 'lose-reply' && !target?.awaitsChange && this.#claim(id)) {
-      loseReply(request);
+      this.#sever(request, 'lose-reply');
       this.#run(id, request);
     } else {
       this.#run(id, request);
@@ -72,7 +76,13 @@ export class SweepStriker implements IsolatedWrites {
     }
   }
 
+  rejected(command: string): void {
+    if (MISSING_COMMANDS.has(command) && !this.#attempts.unsupported.has(command))
+      this.#record({ type: 'unsupported', command });
+  }
+
   stop(): void {
+    this.#isStopped = true;
     this.#cancelPoll?.();
   }
 
@@ -124,29 +134,39 @@ export class SweepStriker implements IsolatedWrites {
     return true;
   }
 
+  /** Reports the strike, and closes the connection. */
+  #sever({ connection, slot }: ArrivedRequest, fault: ClientFault): void {
+    this.#parts.onStrike({ fault, isRelease: false });
+    connection.reports?.struck(slot, fault);
+    connection.sever(fault === 'lose-reply' ? slot : slot - 1);
+  }
+
   /** Executes the write, and records its progress. */
   #run(id: string, request: ArrivedRequest): void {
     const { connection, slot } = request;
     const { nodeId, target } = this.#parts;
     const isTarget = this.#isTarget(this.#attempts.get(id));
+    let isRejected = true;
     connection.progress = {
       forwarded: (offset) => {
+        isRejected = false;
         if (isTarget) this.#record({ type: 'forwarded', id, from: nodeId, offset });
       },
       appended: (index) => {
+        isRejected = false;
         if (isTarget) this.#appended = { id, index };
       },
       applied: (index) => {
         const changed = this.changedBy(index);
         this.#record({ type: 'ended', id, changed });
         const isDue = isTarget && target?.point === 'lose-reply' && hasChanged(changed);
-        if (isDue && this.#claim(id)) loseReply(request);
+        if (isDue && this.#claim(id)) this.#sever(request, 'lose-reply');
       },
     };
     connection.whenAnswered(slot, () => {
       connection.progress = null;
       if (this.#attempts.get(id)?.hasEnded) return;
-      this.#record({ type: 'ended', id });
+      this.#record({ type: 'ended', id, isRejected });
       if (isTarget) this.#appended = undefined;
     });
     request.execute();
@@ -155,14 +175,14 @@ export class SweepStriker implements IsolatedWrites {
   /** Closes the connection, and executes the write when another has overtaken it. */
   #delay(id: string, request: ArrivedRequest): void {
     const { connection, slot } = request;
-    connection.reports?.struck(slot, 'hold-request');
-    connection.sever(slot - 1);
+    this.#sever(request, 'hold-request');
     const poll = (): void => {
       this.#read();
       if (this.#attempts.overtaking === undefined) {
         this.#cancelPoll = this.#parts.clock.after(POLL_MS, poll);
         return;
       }
+      this.#parts.onStrike({ fault: 'hold-request', isRelease: true });
       connection.reports?.released(slot);
       this.#run(id, request);
     };
@@ -170,14 +190,13 @@ export class SweepStriker implements IsolatedWrites {
   }
 
   /** Lets the write's reply leave and its connection continue, but not before a late request that it has overtaken. */
-  #resume(id: string, request: ArrivedRequest, since = this.#parts.clock.now()): void {
+  #resume(id: string, request: ArrivedRequest): void {
     const { clock, target } = this.#parts;
     this.#read();
     const { struck, overtaking } = this.#attempts;
     if (struck?.id === id && target?.point === 'lose-reply') return;
     const mustWait = target?.point === 'late-request' && overtaking?.id === id && !struck?.hasEnded;
-    if (mustWait && clock.now() - since < LATE_WAIT_MS_MAX)
-      clock.after(POLL_MS, () => this.#resume(id, request, since));
+    if (mustWait && !this.#isStopped) clock.after(POLL_MS, () => this.#resume(id, request));
     else request.resume();
   }
 
@@ -189,9 +208,4 @@ export class SweepStriker implements IsolatedWrites {
   #read(): void {
     this.#attempts.add(this.#parts.journal.readNew());
   }
-}
-
-function loseReply({ connection, slot }: ArrivedRequest): void {
-  connection.reports?.struck(slot, 'lose-reply');
-  connection.sever(slot);
 }

@@ -1,7 +1,12 @@
 // Arms the faults of clients' links, and releases held requests. Every node is armed, because a client may use any.
 
 import { byteStringFromText } from '../../../engine/protocol/bytes/byte-string.ts';
-import type { ClientFaultTrigger, Strike } from '../../../engine/protocol/control/client-fault.ts';
+import type {
+  ClientFaultTrigger,
+  Strike,
+  SweepStrike,
+  TriggerStrike,
+} from '../../../engine/protocol/control/client-fault.ts';
 import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -21,7 +26,7 @@ interface ClientFaultParts {
   onRemark(text: string): void;
 }
 
-export interface StruckRequest extends Omit<Strike, 'triggerId'> {
+export interface StruckRequest extends Omit<TriggerStrike, 'triggerId'> {
   /** The node that received the request. */
   node: NodeId;
 }
@@ -55,6 +60,8 @@ export class ClientFaults {
   readonly #armed = new Map<number, Armed>();
   /** In the order of the strikes. */
   #held: Held[] = [];
+  /** The ID of the action of a sweep's strike. Only the node can release that request. */
+  #sweepActionId = 0;
 
   constructor(parts: ClientFaultParts) {
     this.#parts = parts;
@@ -86,7 +93,19 @@ export class ClientFaults {
   }
 
   /** Records the strike that a node has reported. */
-  takeStrike(node: NodeId, { triggerId, ...strike }: Strike): void {
+  takeStrike(node: NodeId, strike: Strike): void {
+    if ('triggerId' in strike) this.#takeTriggerStrike(node, strike);
+    else this.#takeSweepStrike(node, strike);
+  }
+
+  #takeSweepStrike(node: NodeId, { fault, isRelease }: SweepStrike): void {
+    const { actions } = this.#parts;
+    const nodeIds = [node];
+    if (isRelease) actions.record({ kind: 'releaseRequest', nodeIds, fault, ends: [this.#sweepActionId] });
+    else this.#sweepActionId = actions.record({ kind: 'clientFault', nodeIds, fault });
+  }
+
+  #takeTriggerStrike(node: NodeId, { triggerId, ...strike }: TriggerStrike): void {
     const armed = this.#armed.get(triggerId);
     if (armed === undefined) {
       // The node was unresponsive while the fault was disarmed, and must not keep the request.

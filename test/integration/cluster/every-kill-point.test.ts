@@ -2,9 +2,11 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { REQUESTS_MAX } from '../../../src/analysis/model/client-request.ts';
 import { everyKillPoint } from '../../../src/testing/testing.ts';
-import { program } from './harness.ts';
+import { eventually, program } from './harness.ts';
 import { connected, orderStatus, polledLease, rateLimiter, retrying } from './sweep-programs.ts';
 
 const ONE_NODE = { clusterOptions: { nodes: 1 } };
@@ -136,6 +138,57 @@ test('a script fails the sweep unless it is allowed, and no other error does', a
   const options = { ...ONE_NODE, outputDir, only: { point: 'lose-reply', client: '', nth: 1 } };
   expect((await failureOf(body, options)).message).toContain('The program sent EVAL, which');
   expect((await everyKillPoint(body, { ...options, allowUnsupported: ['EVAL'] })).passed).toBe(1);
+});
+
+test('a script fails the sweep even if the list of requests has dropped it', async () => {
+  const body = (cluster) =>
+    connected(cluster.addresses[0], 'limiter', async (redis) => {
+      await redis.eval('return 1', 0).catch(() => {});
+      await redis.pipeline(Array(REQUESTS_MAX + 1).fill(['get', 'a'])).exec();
+      expect((await cluster.requests()).requests.some(({ command }) => command === 'eval')).toBe(false);
+    });
+  expect((await failureOf(body, { ...ONE_NODE, runTimeoutMs: 0 })).message).toMatch(
+    /^The program sent EVAL, which/,
+  );
+});
+
+test('the result lists a write that the node always rejects', async () => {
+  const body = async (cluster) => {
+    await connected(cluster.addresses[0], 'shop', (redis) => redis.set('a', 'x', 'EX', 0)).catch(() => {});
+    await cluster.client().set('a', 'x');
+  };
+  const summary = await everyKillPoint(body, { ...ONE_NODE, outputDir, points: ['lose-reply'] });
+  expect(summary).toMatchObject({ passed: 1, rejected: [{ client: 'shop', nth: 1 }] });
+});
+
+test('a late request whose node has died is not reported as executed', async () => {
+  const body = async (cluster) => {
+    const leader = await cluster.leader();
+    const follower = (leader % 3) + 1;
+    await connected(cluster.addressOf(follower), 'slow', (redis) => redis.set('a', 'old')).catch(() => {});
+    await cluster.kill(follower);
+    const client = cluster.client();
+    cluster
+      .client()
+      .set('a', 'new')
+      .catch(() => {});
+    await eventually('the new value', async () => (await client.get('a')).found);
+  };
+  const { message } = await failureOf(body, { only: { point: 'late-request', client: 'slow', nth: 1 } });
+  expect(message).toMatch(/^The point late-request of write 1 of "slow" was not tested: set a old/);
+});
+
+test('the recording has the strike and the release of a late request', async () => {
+  const path = join(outputDir, 'late.jsonl.gz');
+  const body = async (cluster) => {
+    await connected(cluster.addresses[0], 'slow', (redis) => redis.set('a', 'old')).catch(() => {});
+    await cluster.client().set('a', 'new');
+    await cluster.requests();
+    await cluster.saveRecording(path);
+  };
+  const only = { point: 'late-request', client: 'slow', nth: 1 };
+  await everyKillPoint(body, { ...ONE_NODE, outputDir, only });
+  expect(String(gunzipSync(await readFile(path)))).toMatch(/"kind":"clientFault".*"kind":"releaseRequest"/s);
 });
 
 test('writes during and after a heal in the body are tried too', async () => {

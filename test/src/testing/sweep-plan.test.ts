@@ -60,16 +60,21 @@ test(`the plan has each write once, whatever the order and the polls (QUORUMLAB_
   }
 });
 
-test('the plan adds a write that only the second run made, and omits one that the node rejected', () => {
+test('the plan adds a write that only the second run made, and marks only one that was never proposed', () => {
   const run = (...commands) =>
     new Attempts(
       commands.flatMap((command, id) => [
         { type: 'arrived', id, client: '', command, text: command, keys: ['k'], isSelected: true },
-        { type: 'ended', id, changed: command === 'invalid' ? undefined : ['k'] },
+        {
+          type: 'ended',
+          id,
+          ...({ invalid: { isRejected: true }, timeout: {} }[command] ?? { changed: ['k'] }),
+        },
       ]),
     ).all;
-  expect(planWrites(run('invalid', 'set'), run('invalid', 'set', 'del'))).toMatchObject([
-    { text: 'set', nth: 2 },
-    { text: 'del', nth: 3 },
+  expect(planWrites(run('invalid', 'timeout'), run('invalid', 'timeout', 'del'))).toMatchObject([
+    { text: 'invalid', nth: 1, isRejected: true },
+    { text: 'timeout', nth: 2, isRejected: false },
+    { text: 'del', nth: 3, isRejected: false },
   ]);
 });
