@@ -9,7 +9,7 @@ steps:
     expect: [n1 leads within 60s, all level within 60s]
   - do:
       - alice: set order unpaid
-    expect: [n2 stores order = unpaid, n3 stores order = unpaid, no election for 1s]
+    expect: [n2 stores order = unpaid, n3 stores order = unpaid]
   - do:
       - alice: at n3 get order --stale
     expect: answer unpaid

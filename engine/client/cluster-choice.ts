@@ -28,6 +28,8 @@ export class ClusterChoice {
   #present: Cluster | null = null;
   /** It follows when none of `untried` leads to the present one. */
   #next: { cluster: Cluster; untried: Set<NodeLink> } | null = null;
+  /** The links that were accepted on their current connection. */
+  readonly #accepted = new Set<NodeLink>();
 
   constructor(options: ClusterChoiceOptions) {
     this.#options = options;
@@ -49,6 +51,9 @@ export class ClusterChoice {
     const { wantedId, links, isNamed, ask } = this.#options;
     const told = clusterOf(status);
     if (!this.isWanted(status)) return false;
+    // A lagging initial member has no cluster UID, and its status looks like that of a new cluster with the same ID. But an
+    // open connection still leads to the process that was accepted.
+    if (this.#accepted.has(link) && told.foundedUpTo !== null && status.role !== 'leader') return true;
     const present = this.#present;
     if (present !== null && isSame(present, told)) {
       present.origin ??= told.origin;
@@ -61,17 +66,29 @@ export class ClusterChoice {
       for (const other of [...this.#next.untried]) if (other !== link) ask(other);
       this.tried(link);
     }
-    return this.#present !== null && isSame(this.#present, told);
+    const isAccepted = this.#present !== null && isSame(this.#present, told);
+    if (isAccepted && link.state === 'open') this.#accepted.add(link);
+    return isAccepted;
+  }
+
+  /** Returns the reason why the node that returned this status was not accepted. */
+  describeRejection(status: Readonly<Record<string, unknown>>): string {
+    const { id, origin } = clusterOf(status);
+    return origin === null && id === this.#present?.id
+      ? 'the node has not received the cluster UID yet, so its cluster cannot be verified'
+      : 'the node belongs to a different cluster';
   }
 
   /** Records that the link does not connect to the current cluster. */
   tried(link: NodeLink): void {
+    this.#accepted.delete(link);
     this.#next?.untried.delete(link);
     if (this.#next?.untried.size === 0) this.#choose(this.#next.cluster);
   }
 
   #choose(cluster: Cluster): void {
     this.generation++;
+    this.#accepted.clear();
     this.#present = cluster;
     this.#next = null;
   }

@@ -306,7 +306,7 @@ export class LeaderFinder implements NodeLinkListener {
     }
     const { role, currentTerm, leaderAddress, members } = readProbe(link, reply);
     if (!this.#isOurs(link, reply)) {
-      if (this.cluster.isMade) link.abandon('the node belongs to a different cluster');
+      if (this.cluster.isMade) link.abandon(this.cluster.describeRejection(reply.fields));
       return;
     }
     this.#lastStates.set(link, `${role} in term ${currentTerm}, ${leaderAddress ?? 'no leader'}`);

@@ -123,3 +123,24 @@ test('a founder without entries is a stranger, and one that has all is not, thou
   await nodeOf('ours', { ...founder, lastIndex: 6 }, first.port);
   expect((await client.get('k')).receipt.node).toBe(first.address);
 });
+
+test('an initial member that has not received the cluster UID stays usable on its connection', async () => {
+  const peer = await nodeOf('ours', { ...followerStatus(1), commitIndex: 5 });
+  const lagging = { origin: undefined, founding: true, lastIndex: 1, members: [{ client: peer.address }] };
+  const founder = await nodeOf('ours', { ...followerStatus(3), ...lagging });
+  const client = createClient({ addresses: [founder.address] });
+  open.push(() => client.close());
+  for (const { address } of [founder, peer]) await client.ping({ address });
+  // The search for a leader requests each node's status again.
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect((await client.ping({ address: founder.address })).receipt.node).toBe(founder.address);
+  expect(founder.connectionsTotal).toBe(1);
+  await founder.kill();
+  const unknown = await nodeOf('ours', { ...followerStatus(3), ...lagging }, founder.port);
+  await vi.waitFor(
+    () =>
+      expect(client.ping({ address: unknown.address })).rejects.toThrow('has not received the cluster UID'),
+    { timeout: 10_000 },
+  );
+  expect(unknown.requests).toEqual([]);
+});
