@@ -126,7 +126,7 @@ function createKeyBrowser(context: Context): KeyBrowser {
   const { clients, judge, recorder, writes } = context;
   const expiry = new ExpiryTracker({
     acknowledged: judge.acknowledged,
-    now: () => Date.now(),
+    clientAt: (nodeId) => clientAt(context, nodeId),
     onChange: (keyTtl) => recorder.add({ type: 'keyTtl', keyTtl }),
   });
   const keys = new KeyBrowser({

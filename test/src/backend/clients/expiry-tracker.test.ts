@@ -50,6 +50,7 @@ test('a key expires on the nodes that apply its removal, and a replay shows that
 test.each([
   ['delete lease', 2500],
   ['redis unlink lease', 300],
+  ['alice: redis del lease other', 2500],
   ['persist lease', 2500],
   ['set lease other', 2500],
   ['set other 1', 2500],
