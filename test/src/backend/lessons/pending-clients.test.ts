@@ -18,7 +18,7 @@ const WITHOUT_QUORUM = `${HEAD}
   - say: Bob is waiting.`;
 
 /** Runs the lesson with a reader who stays at a stop for longer than the deadline of a command. */
-function takeLesson(text: string, check: () => Promise<void>): Promise<void> {
+function takeLesson(text: string, check: () => Promise<void>, stopMs = 15_000): Promise<void> {
   return inVirtualTime(1, async () => {
     await watch(await persistentMemoryCluster().launch());
     try {
@@ -26,9 +26,9 @@ function takeLesson(text: string, check: () => Promise<void>): Promise<void> {
       await run('load stop');
       await host.call('lesson:start', { onOwnCluster: true, text });
       await host.call('lesson:next', {});
-      await sleep(15_000);
+      await sleep(stopMs);
       await host.call('lesson:next', {});
-      await sleep(15_000);
+      await sleep(stopMs);
       await check();
     } finally {
       await host.close();
@@ -50,6 +50,42 @@ test('the next command of a waiting client fails, and the end of the lesson canc
     await allUp();
     expect(await run('Bob: ping')).toBe('PONG');
   }));
+
+const HELD = `${HEAD}
+  - do:
+      - hold-request alice
+      - alice: set x late
+    pending: alice
+    expect: alice waits
+  - do: "bob: set x newer"
+    happened: The request of Alice is held.`;
+
+test('a held request stays pending across steps, and takes effect at its release', () =>
+  takeLesson(
+    `${HELD}
+  - do: [get x]
+    expect: [answer newer, alice waits]
+  - do: [release-request alice, get x]
+    expect: [answer late, alice receives OK]`,
+    async () => {
+      expect(view.lesson.ended).toMatchObject({ held: true });
+      expect(view.clientFaults ?? []).toEqual([]);
+    },
+    3000,
+  ));
+
+test('the end of a lesson leaves no request held, and its client usable', () =>
+  takeLesson(
+    `${HELD}\n  - say: One.\n  - say: Two.\n  - say: Three.`,
+    async () => {
+      expect(view.clientFaults).toHaveLength(1);
+      await host.call('lesson:stop', undefined);
+      await allUp();
+      expect(view.clientFaults ?? []).toEqual([]);
+      expect(await run('alice: ping')).toBe('PONG');
+    },
+    3000,
+  ));
 
 test.each([
   ['\n  - do: get x\n    pending: alice', 'alice sends none'],
