@@ -29,6 +29,8 @@ type Moment = { at: number; rank: number } & (
   | { marker: LaneMarker }
 );
 
+const REPLY_RANK = Number.MAX_SAFE_INTEGER;
+
 export function placeMoments(
   operations: readonly LaneOperation[],
   markers: readonly LaneMarker[],
@@ -36,7 +38,7 @@ export function placeMoments(
 ): LaneAxis {
   const moments = [
     ...operations.flatMap(momentsOf),
-    ...markers.map((marker) => ({ at: marker.at, rank: 0, marker })),
+    ...markers.map((marker) => ({ at: marker.at, rank: marker.followsCommit ? REPLY_RANK - 1 : 0, marker })),
   ];
   moments.sort((left, right) => left.at - right.at || left.rank - right.rank);
   const axis: LaneAxis = { operations: new Map(), markers: new Map(), width: 0 };
@@ -71,6 +73,6 @@ function momentsOf(operation: LaneOperation): Moment[] {
   if (releasedAt !== undefined) moments.push({ at: releasedAt, rank: 2, operation, part: 'release' });
   if (effectAt !== undefined)
     moments.push({ at: effectAt, rank: 3 + index + (isWrite ? 0 : 0.5), operation, part: 'effect' });
-  if (to !== null) moments.push({ at: to, rank: Number.MAX_SAFE_INTEGER, operation, part: 'to' });
+  if (to !== null) moments.push({ at: to, rank: REPLY_RANK, operation, part: 'to' });
   return moments;
 }

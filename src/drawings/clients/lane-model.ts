@@ -28,6 +28,8 @@ export interface LaneMarker {
   at: number;
   kind: 'fault' | 'recovery' | 'election';
   text: string;
+  /** A commit that has the same time caused this marker, and precedes it. */
+  followsCommit?: boolean;
 }
 
 export interface LaneHistory {

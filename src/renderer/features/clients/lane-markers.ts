@@ -28,6 +28,7 @@ function markerOf(item: FeedItem): LaneMarker | [] {
       at: action.since ?? at,
       kind: 'fault',
       text: subject(action.nodeIds, `killed ${action.point.replace('-', ' ')}`),
+      followsCommit: action.point === 'after-commit',
     };
   if (isFaultAction(action)) {
     const nodeIds = action.kind === 'partition' ? separatedBy(action.groups) : action.nodeIds;

@@ -4,6 +4,7 @@ import { sleep } from '../../../../engine/client/timer.ts';
 import { Random } from '../../../../engine/platform/random.ts';
 import { CLIENT_FAULTS } from '../../../../engine/protocol/control/client-fault.ts';
 import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
+import { placeMoments } from '../../../../src/drawings/clients/lane-axis.ts';
 import { layOutLanes } from '../../../../src/drawings/clients/lane-layout.ts';
 import { requestLanes } from '../../../../src/drawings/clients/request-lanes.ts';
 import { electionContext } from '../../../../src/drawings/election/current-election.ts';
@@ -176,6 +177,13 @@ test('after a loss of acknowledged writes, only the operations that prove it are
       { words: 'get x → (nil)', missed: { words: 'set x 4 → OK' } },
     ]);
   }));
+
+test('a kill after a commit is drawn after the mark of that commit', () => {
+  const write = { client: 'shop', from: 1, effectAt: 2, to: 2, isWrite: true, index: 4 };
+  const kill = { at: 2, kind: 'fault', text: 'n1 killed after commit', followsCommit: true };
+  const axis = placeMoments([write], [kill], { stepPx: 1, barPx: () => 10, labelPx: () => 10 });
+  expect(axis.markers.get(kill)).toBeGreaterThan(axis.operations.get(write).effect);
+});
 
 test('of 100,000 requests on 200 connections, the drawing has the latest and the last typed one', () => {
   const requests = Array.from({ length: 100_000 }, (_, id) => ({
