@@ -11,6 +11,8 @@ export interface PresentedStep {
   isSandbox: boolean;
   /** Whether the inspector takes the right column. */
   isInspecting: boolean;
+  /** Whether a client has sent a request, so that the subject Clients has a lane. */
+  hasLanes: boolean;
   nodeCount: number;
   /** The height between the result and the caption. */
   heightPx: number;
@@ -38,8 +40,10 @@ export function presentedParts(step: PresentedStep): PresentedParts {
   const { isSandbox, isInspecting, nodeCount, heightPx } = step;
   if (isSandbox) return { hasNodes: true, drawing: 'beside', charts: null };
   // The clients' lanes need the whole width.
-  if (step.isOverview && step.view === 'clients')
-    return { hasNodes: !isInspecting && heightPx >= NODES_PX + LANES_PX, drawing: 'below', charts: null };
+  if (step.isOverview && step.view === 'clients') {
+    const hasRoom = !step.hasLanes || heightPx >= NODES_PX + LANES_PX;
+    return { hasNodes: !isInspecting && hasRoom, drawing: 'below', charts: null };
+  }
   const subject = subjectOf(step);
   const fitsBelow = heightPx >= NODES_PX + DRAWING_TEXT_PX + nodeCount * DRAWING_ROW_PX;
   if (isInspecting) {

@@ -6,6 +6,7 @@ import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { useInterface, useIsSandbox, useMode, useView } from '../hooks/panel-context.tsx';
 import { useOpenLesson } from '../hooks/use-open-lesson.ts';
 import { useEnlarged } from '../hooks/use-presentation.ts';
+import { useHasRequests } from '../hooks/use-requests.ts';
 import { useSize } from '../hooks/use-size.ts';
 import { ALL_PARTS, type PresentedParts, presentedParts } from '../model/presented-parts.ts';
 import { PromptBar, useHasTabs } from './board.tsx';
@@ -67,6 +68,7 @@ function useParts(lesson: LessonView | null, heightPx: number): PresentedParts {
   const isInspecting = useInterface(
     ({ selectedNode, why, detailsId }) => (selectedNode ?? why ?? detailsId) !== null,
   );
+  const hasLanes = useHasRequests();
   const nodeCount = useView(({ nodes }) => nodes.length);
   if (lesson === null) return ALL_PARTS;
   return presentedParts({
@@ -74,6 +76,7 @@ function useParts(lesson: LessonView | null, heightPx: number): PresentedParts {
     isOverview,
     isSandbox,
     isInspecting,
+    hasLanes,
     nodeCount,
     heightPx,
   });

@@ -6,6 +6,7 @@ const STEP: PresentedStep = {
   isOverview: true,
   isSandbox: false,
   isInspecting: false,
+  hasLanes: true,
   nodeCount: 3,
   heightPx: 378,
 };
@@ -21,6 +22,8 @@ test.each<[Partial<PresentedStep>, boolean, string | null, string | null]>([
   [{ view: 'members', isInspecting: true }, true, 'below', null],
   [{ view: 'members', isInspecting: true, heightPx: 280 }, true, null, null],
   [{ view: 'log', isInspecting: true }, false, 'below', null],
+  [{ view: 'clients', heightPx: 340 }, false, 'below', null],
+  [{ view: 'clients', heightPx: 340, hasLanes: false }, true, 'below', null],
   [{ isSandbox: true }, true, 'beside', null],
 ])('a step with %j has nodes: %s, drawing: %s, charts: %s', (step, hasNodes, drawing, charts) => {
   expect(presentedParts({ ...STEP, ...step })).toEqual({ hasNodes, drawing, charts });
