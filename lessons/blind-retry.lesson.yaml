@@ -24,7 +24,9 @@ steps:
     expect: answer 2
     happened: The counter is 2, although the customer bought one ticket.
   - say: $former restarts, and the shop starts again from 0. This time it uses a session, which numbers each write.
-    do: [heal, set sold 0]
+    do:
+      - heal
+      - shop: set sold 0
     expect: all level within 60s
   - ask: The leader is killed at the same moment, and the client retries by itself. How many tickets will be sold?
     options: [One, Two, The retry fails]

@@ -30,10 +30,10 @@ steps:
     expect: [answer by-alice, alice receives OK]
     happened: Alice overwrote the report while Bob held the lock.
   - say: >-
-      The story starts again. Taking the lock now also increments a counter, the fencing token, and a write requires that
-      its token is still the latest.
+      Bob releases the lock. Taking it now also increments a counter, the fencing token, and a write requires that its
+      token is still the latest.
     do:
-      - delete lock report
+      - bob: delete lock
       - alice: txn if lock missing then set lock alice --ttl 3s; incr token
       - hold-request alice
       - alice: txn if token = 1 then set report by-alice

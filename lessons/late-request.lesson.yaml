@@ -30,7 +30,7 @@ steps:
       The story starts again from Paris. Alice will now use compare-and-swap: set Oslo only if the city is still Paris.
       This request is delayed too.
     do:
-      - set city Paris
+      - alice: set city Paris
       - hold-request alice
       - alice: at leader cas city Paris Oslo
     expect: refused

@@ -30,7 +30,7 @@ steps:
       The balance is reset, and both clients read 100 again. A now uses a transaction, which writes 110 only if the
       balance is still 100.
     do:
-      - set balance 100
+      - A: set balance 100
       - A: get balance
       - B: get balance
       - A: txn if balance = 100 then set balance 110
