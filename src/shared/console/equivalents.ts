@@ -54,7 +54,7 @@ const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] 
 /** Returns the error for a Redis command that cannot run in this `place`, such as "on etcd". */
 export function redisUnavailable(name: string, place: string): string {
   const advice = EQUIVALENTS.find(([names]) => names.split(' ').includes(name))?.[2];
-  return `${name.toUpperCase()} is not available ${place}. ${advice}`;
+  return `${name.toUpperCase()} is not available ${place}. ${advice ?? 'Use a console command, such as "get" or "set".'}`;
 }
 
 /** Returns advice for a lower-case command name, or null. `available` holds the names of the console's commands. */

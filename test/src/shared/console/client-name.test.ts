@@ -1,6 +1,7 @@
 // The name of a client and `get --stale` in console lines, also in stored ones.
 import { expect, test } from 'vitest';
 import { completeConsoleLine, hintConsoleLine } from '../../../../src/shared/console/completion.ts';
+import { redisUnavailable } from '../../../../src/shared/console/equivalents.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { parseTypedLine } from '../../../../src/shared/console/guards/typed-line.ts';
 import { KEY_COMMANDS } from '../../../../src/shared/console/key-commands.ts';
@@ -52,6 +53,10 @@ test.each(['get --stale', 'GET --stale x', 'at n1 get --stale x', 'separately ge
     expect(withoutTextModifier(stored)).toBe(line);
   },
 );
+
+test('a Redis command without a listed equivalent is rejected with general advice', () => {
+  expect(redisUnavailable('incr', 'in step mode')).toContain('in step mode. Use a console command');
+});
 
 test('completes and describes the command after a name', () => {
   const complete = (line: string) =>
