@@ -369,7 +369,7 @@ export class Replica {
   }
 
   outsideClients(): OutsideClient[] {
-    return countOutsideClients(this.clients.connections, (connection) => this.#resp.nameOf(connection));
+    return countOutsideClients(this.clients.connections);
   }
 
   get counters(): ClientCounters {

@@ -162,7 +162,7 @@ export interface SnapshotStatus {
   receiveError?: string;
 }
 
-/** Connections that do not belong to the app, with the same Redis client name. */
+/** Connections that do not belong to the app, with the same client name. */
 export interface OutsideClient {
   /** Empty for connections without a name. */
   name: string;

@@ -29,11 +29,6 @@ export class RespServer {
     });
   }
 
-  /** Returns the name that CLIENT SETNAME or HELLO has set, or an empty string. */
-  nameOf(connection: ClientConnection): string {
-    return this.#sessions.get(connection)?.name ?? '';
-  }
-
   disconnected(connection: ClientConnection): void {
     this.#sessions.delete(connection);
   }

@@ -20,6 +20,8 @@ test("the stage shows the user's clients by name, and the throughput has their w
   }).toPass({ intervals: [50], timeout: 30_000 });
   redis.disconnect();
   await expect(clients).toHaveCount(0);
+  await cluster.client({ name: 'courier' }).get('a');
+  await expect(clients.first()).toContainText('courier');
 });
 
 test('the result, Why? and the drawing of a write show where the leader was killed', async ({

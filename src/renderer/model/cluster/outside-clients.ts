@@ -17,7 +17,7 @@ export interface OutsideClients {
   description: string;
 }
 
-const SIZE: Size = { width: 104, height: 34 };
+const SIZE: Size = { width: 112, height: 34 };
 
 /** Returns one item for each node that has connections from outside the app. */
 export function outsideClientsOf({ nodes }: Pick<ClusterView, 'nodes'>): OutsideClients[] {
