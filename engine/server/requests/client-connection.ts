@@ -10,7 +10,7 @@ import {
   type ProtocolHandler,
   recognizeProtocol,
 } from './client-protocol.ts';
-import { Inflow } from './inflow.ts';
+import { Inflow, joined } from './inflow.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
 import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
@@ -117,6 +117,7 @@ export class ClientConnection implements GatedConnection {
     this.#inflow = new Inflow(stream, {
       onBytes: (bytes) => this.#receive(bytes),
       onEnd: () => this.#receiveEnd(),
+      onEndAhead: () => this.#noteClientEnd(),
       onKept: () => this.#hasRoomAhead(),
       nextTurn: host.clock.nextTurn,
     });
@@ -132,7 +133,7 @@ export class ClientConnection implements GatedConnection {
 
   /** Whether a client other than the app has sent a request, and may send more. */
   get isOutsideClient(): boolean {
-    return this.#handler !== null && !this.#isFromApp && !this.#inputEnded;
+    return this.#handler !== null && !this.#isFromApp && !this.#inputEnded && !this.hasClientEnded;
   }
 
   get isFromApp(): boolean {
@@ -321,6 +322,11 @@ export class ClientConnection implements GatedConnection {
     if (!held && (this.#inputEnded || this.#groupedFrom !== null)) this.#askForFlush();
   }
 
+  /** While the input is held, keeps the bytes that arrive, so that a close behind them is noticed. */
+  readAhead(): void {
+    this.#inflow.readAhead();
+  }
+
   /** Reads no further request, sends the replies to those before, then closes. */
   endInput(): void {
     // Also after the client has ended its side: what the protocol still holds is not waited for.
@@ -399,10 +405,15 @@ export class ClientConnection implements GatedConnection {
 
   #receiveEnd(): void {
     if (!this.#discarding) this.#handler?.onEnd();
-    this.hasClientEnded = true;
-    this.reports?.clientEnded();
+    this.#noteClientEnd();
     this.#inputEnded = true;
     this.#askForFlush();
+  }
+
+  #noteClientEnd(): void {
+    if (this.hasClientEnded) return;
+    this.hasClientEnded = true;
+    this.reports?.clientEnded();
   }
 
   #write(reply: Reply): void {
@@ -509,11 +520,4 @@ export class ClientConnection implements GatedConnection {
     this.#host.heldBytesChanged(-heldBytes);
     this.#host.closed(this);
   }
-}
-
-function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
-  const both = new Uint8Array(first.length + second.length);
-  both.set(first);
-  both.set(second, first.length);
-  return both;
 }

@@ -8,6 +8,8 @@ export interface InflowOptions {
   onEnd(): void;
   /** More bytes are kept. False: take no more for now. */
   onKept(): boolean;
+  /** The client has ended its side while bytes are read ahead. `onEnd` follows the kept bytes. */
+  onEndAhead(): void;
   nextTurn(run: () => void): void;
 }
 
@@ -87,6 +89,7 @@ export class Inflow {
     }
     this.#kept.push(bytes);
     this.#keptBytes += bytes?.length ?? 0;
+    if (bytes === null) this.#options.onEndAhead();
     if (!this.#options.onKept()) this.#stream.pause();
   }
 
@@ -103,4 +106,11 @@ export class Inflow {
     if (bytes === null) this.#options.onEnd();
     else this.#options.onBytes(bytes);
   }
+}
+
+export function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
+  const both = new Uint8Array(first.length + second.length);
+  both.set(first);
+  both.set(second, first.length);
+  return both;
 }

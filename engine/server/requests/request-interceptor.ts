@@ -15,6 +15,7 @@ interface InterceptedConnection {
   progress: WriteProgress | null;
   whenAnswered(slot: number, run: () => void): void;
   sever(lastSlot: number): void;
+  readAhead(): void;
 }
 
 /** A request that has not been executed yet. A transaction is one request. */
@@ -118,6 +119,7 @@ export class RequestInterceptor {
         break;
       case 'hold-request':
         this.#held.set(trigger.id, request);
+        connection.readAhead();
         break;
     }
     return true;

@@ -73,6 +73,22 @@ test('a late request undoes a newer one, and the recording names only what was s
   expect(recording).not.toMatch(/"slow"|set order/);
 });
 
+test('the close of a client is reported while its held request has another behind it', async () => {
+  const { cluster, connect } = await start(1);
+  const slow = connect('slow', { retryStrategy: null });
+  const { struck } = await cluster.holdRequest({ key: 'a' });
+  slow.incr('a').catch(() => {});
+  await struck;
+  slow.incr('b').catch(() => {});
+  slow.disconnect();
+  const first = async () => (await cluster.backend.call('requests:changes', { since: 0 })).requests[0];
+  await expect.poll(first, { timeout: 10_000 }).toHaveProperty('clientEndedAt');
+  const reader = connect('reader');
+  expect(await reader.mget('a', 'b')).toEqual([null, null]);
+  await cluster.releaseRequests();
+  await expect.poll(() => reader.mget('a', 'b'), { timeout: 10_000 }).toEqual(['1', '1']);
+});
+
 test('no request of a severed pipeline is reported with a reply', async () => {
   const { cluster, connect } = await start(1);
   const redis = connect('batch', { retryStrategy: null });
