@@ -15,7 +15,7 @@ const visit = (pathname) => vi.stubGlobal('location', { pathname });
 beforeEach(() => {
   items = {};
   vi.stubGlobal('localStorage', storageOver(items));
-  vi.stubGlobal('document', { querySelector: () => ({ textContent: '{"lessons":{},"start":""}' }) });
+  vi.stubGlobal('document', { querySelector: () => ({ textContent: '{"lessons":[],"start":""}' }) });
 });
 afterEach(() => vi.unstubAllGlobals());
 
