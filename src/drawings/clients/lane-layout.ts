@@ -44,7 +44,8 @@ export const EM = {
 export const ORDER_LABEL = 'Order';
 /** The text sizes that are tried, relative to the frame's. */
 const SCALES = [1.75, 1.5, 1.3, 1.15, 1.08, 1];
-const [NAME_CHARS_MAX, MARKER_CHARS_MAX] = [16, 32];
+const NAME_CHARS_MAX = 16;
+const MARKER_CHARS_MAX = 32;
 /** More operations and markers than fit into any frame. */
 const ITEMS_MAX = 120;
 const STRETCH_MAX = 1.35;
@@ -122,10 +123,8 @@ function arrange(items: Item[], clients: string[], style: Style, { width, height
   const stretch = Math.min(STRETCH_MAX, (right - left) / Math.max(1, axis.width));
   const rows = clients.map((client) => rowsOf(client, axis));
   const rowCount = rows.reduce((sum, own) => sum + own.length, 0);
-  const [barHeight, head] = [
-    size * (EM.bar + (lineCount - 1) * EM.line),
-    size * (axis.markers.size > 0 ? EM.markers : 0),
-  ];
+  const barHeight = size * (EM.bar + (lineCount - 1) * EM.line);
+  const head = size * (axis.markers.size > 0 ? EM.markers : 0);
   const spare = height - head - rowCount * (barHeight + size * EM.gap);
   const hasOrder =
     clients.length > 1 &&

@@ -109,7 +109,8 @@ function textShapes(
     const y = top + (0.8 + position * EM.line) * layout.size;
     let end = from;
     return line.map(({ kind, text }): Shape => {
-      const [x, size] = [end + padding, layout.size * (kind === 'words' ? 1 : EM.detail)];
+      const x = end + padding;
+      const size = layout.size * (kind === 'words' ? 1 : EM.detail);
       end = x + measure(text, size);
       return { kind: 'text', x, y, text, colour: colours[kind], size, hasOutline: false };
     });
@@ -159,7 +160,8 @@ function missedShapes(read: PlacedOperation, { operations, size }: LaneLayout): 
   const write = operations.find(({ operation }) => operation === read.operation.missed);
   if (write?.effect === undefined) return [];
   const colour = colourOf(read.operation);
-  const [x, y] = [write.effect + 0.55 * size, write.bottom + 0.36 * size];
+  const x = write.effect + 0.55 * size;
+  const y = write.bottom + 0.36 * size;
   const start = read.from + 0.9 * size;
   const head = 0.27 * size;
   const shapes: Shape[] = [

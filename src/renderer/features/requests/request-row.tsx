@@ -43,7 +43,8 @@ export function Row({ row, position, current }: RowProps) {
 
 function RequestCells({ request }: { request: ClientRequest }) {
   const { id, connection, node, text, reply } = request;
-  const [outcome, label] = [outcomeText(request), requestLabel(request)];
+  const outcome = outcomeText(request);
+  const label = requestLabel(request);
   const tone = isInDoubt(request) ? 'text-warn' : reply?.kind === 'error' ? 'text-bad' : '';
   return (
     <>

@@ -10,7 +10,8 @@ import { useCanvas } from '../../hooks/use-canvas.ts';
 import { useSize } from '../../hooks/use-size.ts';
 
 const FRAME = { height: 200, fontSize: 11, measure: textWidth };
-const [WIDTH_STEP_PX, WIDTH_PX_MAX] = [20, 2000];
+const WIDTH_STEP_PX = 20;
+const WIDTH_PX_MAX = 2000;
 
 /** The drawing scrolls if the operations need more than the given width. */
 function layOut(witnesses: readonly ViolatingOperation[], widthMin: number): LaneLayout & { width: number } {
