@@ -216,6 +216,21 @@ async function recordRequests(directory: string): Promise<string> {
   return file;
 }
 
+/** Records the requests of named clients, with a fault of a client's link. */
+async function recordNamedClients(directory: string): Promise<string> {
+  const file = join(directory, 'recording.tape.jsonl');
+  const { startCluster } = await importRelease(checkout, 'out/main/testing.js');
+  const cluster = await startCluster();
+  try {
+    for (const line of ['alice: set order placed', 'lose-reply bob', 'bob: incr sold', 'alice: get sold'])
+      await cluster.run(line);
+    await cluster.saveRecording(file, { withRequests: true });
+  } finally {
+    await cluster.stop();
+  }
+  return file;
+}
+
 async function writeLink(name: string, scenario: LinkScenario): Promise<ExpectedLink> {
   const backend = await backendOf(checkout);
   const link = await createLink(scenario, backend);
@@ -346,4 +361,5 @@ if (descendsFrom('36484cd3')) {
   await generateReplay('recording-kill-points', (directory) => recordLesson('blind-retry', directory));
 }
 if (descendsFrom('6473c1bf')) await generateReplay('recording-requests', recordRequests);
+if (descendsFrom('325dbe6f')) await generateReplay('recording-named-clients', recordNamedClients);
 storeOnce(release);

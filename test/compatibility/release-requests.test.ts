@@ -6,8 +6,8 @@ import { TapeIndex } from '../../src/playback/recording-index.ts';
 import { findFixtures } from './fixture-files.ts';
 import { parseJsonLines } from './user-files.ts';
 
-test.each(findFixtures('recording-requests.tape.jsonl.br'))(
-  'the requests of $release are read as they were recorded',
+test.each(['requests', 'named-clients'].flatMap((name) => findFixtures(`recording-${name}.tape.jsonl.br`)))(
+  'the requests in $name of $release are read as they were recorded',
   ({ path }) => {
     const text = brotliDecompressSync(readFileSync(path)).toString();
     const recorded = parseJsonLines(text).flatMap(({ clientRequests }) => clientRequests?.requests ?? []);

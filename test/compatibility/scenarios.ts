@@ -166,6 +166,16 @@ async function loadedJson(load: Workload): Promise<void> {
   }
 }
 
+/** Swaps JSON and text with `keep_json`. n3 has none of the entries. */
+async function keptJson(load: Workload): Promise<void> {
+  await load.set('number', 5);
+  await load.set('text', '5');
+  await load.leaveBehind(3);
+  await load.snapshot(1);
+  for (const key of ['number', 'text'])
+    await load.write({ command: 'cas', key, expected: '5', value: '6', or_json: true, keep_json: true });
+}
+
 /** Writes that one release accepts and another rejects. n1 has a snapshot in the middle; n3 has none of the entries. */
 async function largeValues(load: Workload): Promise<void> {
   await load.set('large', 'a'.repeat(3 * MIB));
@@ -295,4 +305,5 @@ export const SCENARIOS: Record<string, Scenario> = {
   },
   'vote-on-full-disk': { run: voteOnFullDisk, since: 'c6bcb8ed' },
   'loaded-json': { run: loadedJson, since: '36484cd3' },
+  'kept-json': { run: keptJson, since: '325dbe6f' },
 };

@@ -94,7 +94,8 @@ test.each(fixtures)(
     const { members, contents } = readExpected(release, name);
     unpack(path, at('old'));
     // These scenarios stop n3 before most of their writes.
-    const isBehind = (id) => id === 3 && ['conditional-transactions', 'loaded-json'].includes(name);
+    const isBehind = (id) =>
+      id === 3 && ['conditional-transactions', 'loaded-json', 'kept-json'].includes(name);
     for (const id of members.filter((each) => !isBehind(each))) {
       const before = digestOf(`old/n${id}`);
       expect(await recover(`old/n${id}`, '--yes')).toMatchObject({ code: 0, nodeId: id, damage: [] });
