@@ -26,7 +26,7 @@ export const VIEWS = [
 ] as const;
 
 /** The value of `format` in a new lesson. */
-export const LESSON_FORMAT = 3;
+export const LESSON_FORMAT = 4;
 
 export interface Lesson {
   /** The format of the file, which is 1 if it names none. Its lines and `sandbox` have been converted to the current format. */
