@@ -102,6 +102,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
     ...(draft.step !== undefined && { step: draft.step }),
     ...(draft.cuts !== undefined && { cuts: draft.cuts }),
+    ...(draft.isConcealed && { isConcealed: true }),
     dropped: (draft.clusterId === view.clusterId ? view.dropped : 0) + batch.dropped,
   };
 }
