@@ -14,7 +14,7 @@ import {
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { type ExitCause, exitCause } from '../../analysis/model/exit-cause.ts';
 import type { EntryPosition, EntryTracker } from './entry-tracker.ts';
-import { findRepeats, type RepeatCandidate } from './repeats.ts';
+import { type RepeatCandidate, RepeatFinder, type ReportedConnection } from './repeats.ts';
 
 const GAPS_MAX = 1000;
 const PAGE_REQUESTS_MAX = 5000;
@@ -33,8 +33,8 @@ interface Reporter {
   lastNumber: number;
   /** By request number: the requests that have no reply. */
   open: Map<number, Row>;
-  /** By the node's connection ID: the number of the connection in this log. */
-  connections: Map<number, number>;
+  /** By the node's connection ID. */
+  connections: Map<number, ReportedConnection>;
 }
 
 interface Row extends RepeatCandidate {
@@ -55,6 +55,7 @@ export class RequestLog {
   readonly #rows = new Map<number, Row>();
   /** The changed rows of named clients that are not recorded yet. */
   readonly #unrecorded = new Set<Row>();
+  #repeats = new RepeatFinder<Row>();
   #isEmpty = true;
   #gaps: readonly ReportGap[] = [];
   #total = 0;
@@ -62,7 +63,6 @@ export class RequestLog {
   #nextId = 1;
   #connectionCount = 0;
   #version = 0;
-  #repeatsVersion = 0;
 
   constructor(entries: EntryTracker, record: (item: ClusterItem) => void, requestsMax = REQUESTS_MAX) {
     this.#entries = entries;
@@ -97,7 +97,6 @@ export class RequestLog {
 
   /** Returns the oldest changes after a version. All requests have changed after version 0. */
   changesSince(version: number): RequestChanges {
-    this.#markRepeats();
     const changed = (version === this.#version ? [] : [...this.#rows.values()]).filter(
       (row) => row.version > version,
     );
@@ -117,6 +116,7 @@ export class RequestLog {
   clear(): void {
     for (const row of this.#rows.values()) row.unfollow?.();
     this.#rows.clear();
+    this.#repeats = new RepeatFinder();
     this.#isEmpty = true;
     this.#gaps = [];
     this.#total = 0;
@@ -147,6 +147,7 @@ export class RequestLog {
       const row = reporter.open.get(report.number) ?? this.#add(node, reporter, report, at - event.at);
       if (row === null) continue;
       this.#change(row, withReport(row.request, report, at - event.at));
+      this.#repeats.noteChange(row);
       this.#follow(row);
       if (report.reply !== undefined) reporter.open.delete(report.number);
     }
@@ -157,15 +158,18 @@ export class RequestLog {
     const { number, connectionId, clientName, fingerprint, command, text, keys, isWrite } = report;
     if (number <= reporter.lastNumber) return null;
     reporter.lastNumber = number;
-    const connectionNumber = reporter.connections.get(connectionId) ?? ++this.#connectionCount;
+    const at = report.at + leadMs;
+    const connection = reporter.connections.get(connectionId) ?? {
+      number: ++this.#connectionCount,
+      firstAt: at,
+    };
     if (reporter.connections.size >= this.#requestsMax) reporter.connections.clear();
-    reporter.connections.set(connectionId, connectionNumber);
-    const connection = clientName || `#${connectionNumber}`;
+    reporter.connections.set(connectionId, connection);
     const request = {
       id: this.#nextId++,
-      at: report.at + leadMs,
+      at,
       node,
-      connection,
+      connection: clientName || `#${connection.number}`,
       command,
       text,
       keys,
@@ -173,9 +177,9 @@ export class RequestLog {
       ...(report.isStale && { isStale: report.isStale }),
       ...(report.isFromConsole && { isFromConsole: report.isFromConsole }),
     };
-    const content = fingerprint === undefined ? null : `${fingerprint} ${clientName}`;
-    const row = { request, content, connectionNumber, version: 0, reporter, number };
+    const row = { request, fingerprint, clientName, connection, version: 0, reporter, number };
     this.#rows.set(request.id, row);
+    this.#repeats.add(row);
     this.#isEmpty &&= report.isFromConsole === true;
     reporter.open.set(number, row);
     return row;
@@ -185,6 +189,7 @@ export class RequestLog {
     const row = this.#rows.get(id);
     if (row === undefined) return;
     this.#rows.delete(id);
+    this.#repeats.remove(row);
     row.unfollow?.();
     row.reporter.open.delete(row.number);
   }
@@ -196,7 +201,6 @@ export class RequestLog {
   }
 
   #recordChanges(): void {
-    if (this.#unrecorded.size === 0) return;
     this.#markRepeats();
     const rows = [...this.#unrecorded];
     this.#unrecorded.clear();
@@ -245,22 +249,20 @@ export class RequestLog {
     for (const row of this.#reporterOf(gap.node).open.values()) {
       const { request } = row;
       const noReply = { at: Math.max(gap.at, request.at), reason, isCertain };
-      if (request.noReply === undefined) this.#change(row, { ...request, noReply });
+      if (request.noReply !== undefined) continue;
+      this.#change(row, { ...request, noReply });
+      this.#repeats.noteChange(row);
     }
   }
 
-  /** A retry can be reported before the end of its first attempt, so repeats are found when the log is read. */
   #markRepeats(): void {
-    if (this.#repeatsVersion === this.#version) return;
-    const originals = findRepeats([...this.#rows.values()]);
-    for (const row of this.#rows.values()) {
-      const repeatOf = originals.get(row);
-      const { repeatOf: marked, ...request } = row.request;
+    for (const [row, repeatOf] of this.#repeats.update()) {
+      const marked = row.request.repeatOf;
       // A mark stays when its first attempt has been dropped.
       if (repeatOf === marked || (marked !== undefined && marked < this.#firstId)) continue;
+      const { repeatOf: _, ...request } = row.request;
       this.#change(row, repeatOf === undefined ? request : { ...request, repeatOf });
     }
-    this.#repeatsVersion = this.#version;
   }
 }
 

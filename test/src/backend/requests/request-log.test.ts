@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { Random } from '../../../../engine/platform/random.ts';
 import { RequestReporter } from '../../../../engine/server/requests/request-reporter.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { requestLines } from '../../../../src/analysis/recording/request-lines.ts';
@@ -7,6 +8,7 @@ import { RequestLog } from '../../../../src/backend/requests/request-log.ts';
 import { TapeIndex } from '../../../../src/playback/recording-index.ts';
 import { RequestMirror } from '../../../../src/shared/requests/request-mirror.ts';
 import { outcomeText } from '../../../../src/shared/requests/request-rows.ts';
+import { SEED, seedsFrom } from '../../../support/randomised.ts';
 
 const OK = { kind: 'ok', text: 'OK', at: 0 };
 const WRITE = { command: 'incr', text: 'incr a', keys: ['a'], isWrite: true, clientName: '', fingerprint: 7 };
@@ -93,6 +95,74 @@ test('each of several equal writes is marked once when it is resent, and no firs
     expect(marks).toEqual([0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 1, 2, 3, 4, 5, 0]);
   }
 });
+
+const marksOf = async (mirror) => (await mirror.read()).requests.map(({ repeatOf }) => repeatOf ?? 0);
+
+test('a retry is marked while its first attempt is held, and a write after the reply is not', async () => {
+  const held = { number: 1, clientName: 'shop', fault: { kind: 'hold-request' } };
+  const later = (number) => ({ number, connectionId: 2, clientName: 'shop', reply: { ...OK, at: number } });
+  const retried = setUp();
+  retried.report(1, [held]);
+  retried.report(1, [later(2)]);
+  expect(await marksOf(retried.mirror)).toEqual([0, 1]);
+  retried.report(1, [{ ...held, reply: { ...OK, at: 3 } }]);
+  expect(await marksOf(retried.mirror)).toEqual([0, 1]);
+
+  const answered = setUp();
+  answered.report(1, [{ ...held, reply: { ...OK, at: 1.5 } }, later(2)]);
+  expect(await marksOf(answered.mirror)).toEqual([0, 0]);
+
+  const unnamed = setUp();
+  unnamed.report(1, [
+    { ...held, clientName: '' },
+    { ...later(2), clientName: '' },
+  ]);
+  expect(await marksOf(unnamed.mirror)).toEqual([0, 0]);
+  unnamed.report(1, [{ ...held, clientName: '', clientEndedAt: 1.5 }]);
+  expect(await marksOf(unnamed.mirror)).toEqual([0, 1]);
+});
+
+test('only a new connection without a name continues a program whose name ended with its connection', async () => {
+  const { mirror, report } = setUp();
+  report(1, [
+    { number: 1, connectionId: 1, reply: OK },
+    { number: 2, connectionId: 2, clientName: 'shop', closedAt: 2.5 },
+    { number: 3, connectionId: 1, reply: OK },
+    { number: 4, connectionId: 3, clientName: 'other', reply: OK },
+    { number: 5, connectionId: 4, reply: OK },
+    { number: 6, connectionId: 5, reply: OK },
+  ]);
+  expect(await marksOf(mirror)).toEqual([0, 0, 0, 0, 2, 0]);
+});
+
+test.each(seedsFrom(SEED, 20))(
+  'the marks do not depend on the order of the reports, seed %i',
+  async (seed) => {
+    const { next } = new Random(seed);
+    const pick = (items) => items[Math.floor(next() * items.length)];
+    // Each client sends one write at a time, and resends it on a new connection until it is acknowledged.
+    const firstAttempts = new Map();
+    const attempts = Array.from({ length: 80 }, (_, position) => {
+      const [number, clientName, isLost] = [position + 1, pick(['a', 'b', 'c']), next() < 0.4];
+      const firstAt = firstAttempts.get(clientName);
+      firstAttempts.set(clientName, isLost ? (firstAt ?? number) : undefined);
+      const start = { number, clientName, connectionId: number };
+      const end = isLost ? { closedAt: number + 0.5 } : { reply: { ...OK, at: number + 0.5 } };
+      return { node: pick([1, 2, 3]), reports: [start, { ...start, ...end }], firstAt };
+    });
+    const { mirror, report } = setUp();
+    const queues = [1, 2, 3].map((id) =>
+      attempts.filter(({ node }) => node === id).flatMap((a) => a.reports),
+    );
+    while (queues.some(({ length }) => length > 0)) {
+      const node = pick([1, 2, 3]);
+      for (const each of queues[node - 1].splice(0, pick([1, 5]))) report(node, [each]);
+    }
+    const { requests } = await mirror.read();
+    const marks = requests.map(({ repeatOf }) => requests.find(({ id }) => id === repeatOf)?.at);
+    expect(marks).toEqual(attempts.map(({ firstAt }) => firstAt));
+  },
+);
 
 test('the list drops its oldest requests, and counts those and the ones whose reports were lost', async () => {
   const { log, mirror, report, outcomes } = setUp(2);
