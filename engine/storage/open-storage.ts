@@ -3,6 +3,7 @@
 
 import { explained, type FileSystem, FileSystemError } from './files/file-system.ts';
 import { type FileLogOptions, openFileLog } from './log/file-log-store.ts';
+import { requireKnownVersions } from './log/log-folder.ts';
 import { SnapshotCorruptError, type SnapshotReader } from './snapshots/snapshot-reader.ts';
 import { type SnapshotOnDisk, SnapshotStore } from './snapshots/snapshot-store.ts';
 import { type LogStore, LogStoreError, type Recovered } from './types.ts';
@@ -30,6 +31,8 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
     await fs.mkdir(folder);
     const lock = await fs.lockFolder(folder);
     try {
+      // The snapshot store deletes and renames files, and would take a later release's snapshot for a damaged one.
+      await requireKnownVersions(fs, folder);
       const snapshots = await SnapshotStore.open({ fs, folder, blockBytes: options.snapshotBlockBytes });
       const loaded = await loadNewest(snapshots, options);
       await snapshots.removeOld();

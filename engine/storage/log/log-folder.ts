@@ -1,4 +1,5 @@
 // Finds the segment files of a folder, and which of them make up the log: each one names the segment that it continues.
+import { VERSION } from '../../protocol/control/version.ts';
 import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
 import { LogStoreError } from '../types.ts';
 import { CLOSING_MARK_NAME, type ClosingMark, readClosingMark } from './closing-mark.ts';
@@ -71,6 +72,14 @@ export async function readLogFolder(
   return linkSegments(found, { names, closingMark, snapshotIndex });
 }
 
+/** Rejects with a LogStoreError `EVERSION` if a later release has written a segment. [W9] */
+export async function requireKnownVersions(fs: FileSystem, folder: string): Promise<void> {
+  for (const name of await fs.readdir(folder)) {
+    const sequence = sequenceOfSegmentName(name);
+    if (sequence !== null) await readSegmentFile(fs, folder, sequence, true);
+  }
+}
+
 /** Determines which segments make up the log. Sorts `found` by sequence number. */
 export function linkSegments(
   found: FoundSegment[],
@@ -120,8 +129,9 @@ export async function readSegmentFile(
     await handle.read(start, 0);
     const reading = readSegmentHeader(start);
     if (reading.status === 'unknownVersion') {
+      const { release, format, entryVersion } = reading;
       throw new LogStoreError(
-        `${name} has log format ${reading.version}, which this version cannot read. Use the newer version that wrote it`,
+        `${folder} needs Quorumlab ${release} or later, because ${name} has log format ${format} and entry version ${entryVersion}. This is ${VERSION}, which has changed nothing. Upgrade Quorumlab`,
         'open',
         'EVERSION',
       );

@@ -39,6 +39,7 @@ export type InspectedRecord = Located &
     | {
         kind: 'segmentHeader';
         format: LogFormat;
+        entryVersion: number;
         sequence: number;
         previousSequence: number;
         previousEndBytes: number;
@@ -109,12 +110,13 @@ export function* inspectSegment(
   const reading = readSegmentHeader(bytes);
   let offset = 0;
   if (reading.status === 'whole') {
-    const { format, previousSequence, previousEndBytes, baseIndex } = reading.header;
+    const { format, entryVersion, previousSequence, previousEndBytes, baseIndex } = reading.header;
     const located = locate(0, SEGMENT_HEADER_BYTES);
     yield {
       ...located,
       kind: 'segmentHeader',
       format,
+      entryVersion,
       sequence,
       previousSequence,
       previousEndBytes,

@@ -20,6 +20,7 @@ import {
   segmentName,
   sequenceOfSegmentName,
   writeSegmentHeader,
+  writtenEntryVersion,
   writtenFormat,
 } from './segment-format.ts';
 import type { PreparedSegment, SegmentPoolOptions } from './segment-pool.ts';
@@ -43,8 +44,8 @@ export interface Tail extends Pick<OpenedLog, 'logId' | 'active' | 'nextBatch'> 
 }
 
 /**
- * Opens the newest segment. The log continues in a new one after corruption, after a segment in an older format, and after a
- * torn write that no emulation erases. The segment is returned sealed if the writer must begin that one.
+ * Opens the newest segment. The log continues in a new one after corruption, after a segment of an older format or entry
+ * version, and after a torn write that no emulation erases. The segment is returned sealed if the writer must begin that one.
  */
 export async function openTail(options: ResumeOptions, found: FoundLog, refetchIndex: number): Promise<Tail> {
   const { fs, folder, mayWait } = options;
@@ -54,13 +55,14 @@ export async function openTail(options: ResumeOptions, found: FoundLog, refetchI
     return beginSegment(options, found, refetchIndex);
   }
   const { header, positionBytes, sizeBytes, usedBytes } = tail;
-  const { logId, sequence, format, baseIndex } = header;
+  const { logId, sequence, format, entryVersion, baseIndex } = header;
   const name = segmentName(sequence);
   const isTorn = usedBytes > positionBytes;
   const erase = isTorn && !tail.isSealed ? fs.emulation?.eraseTornWrite : undefined;
   if (erase) await erase(fs, joinPath(folder, name), positionBytes, usedBytes);
   const handle = await rewriteLastWrite(options, lastWrite);
-  const isSealed = tail.isSealed || (isTorn && !erase) || format !== writtenFormat(fs);
+  const isOutdated = format !== writtenFormat(fs) || entryVersion !== writtenEntryVersion(format);
+  const isSealed = tail.isSealed || (isTorn && !erase) || isOutdated;
   if (isSealed && !mayWait) {
     await handle.close();
     return beginSegment(options, found, refetchIndex);
@@ -100,6 +102,7 @@ async function beginSegment(options: ResumeOptions, found: FoundLog, refetchInde
   const records = new Uint8Array(SEGMENT_HEADER_BYTES + batchBytes);
   writeSegmentHeader(records, {
     format,
+    entryVersion: writtenEntryVersion(format),
     logId,
     sequence,
     previousSequence: previous.sequence,

@@ -1,7 +1,14 @@
 // The records of a segment file besides entries: its header, and the head and trailer of each batch. Also the names of these files.
 // docs/internals/storage-format.md has the bytes; entries are written as in engine/protocol/operations/entry-frame.ts.
 import { crc32 } from '../../protocol/bytes/crc32.ts';
-import { readU32, readU48, writeU32, writeU48 } from '../../protocol/bytes/little-endian.ts';
+import {
+  readU16,
+  readU32,
+  readU48,
+  writeU16,
+  writeU32,
+  writeU48,
+} from '../../protocol/bytes/little-endian.ts';
 import {
   FRAME_HEADER_BYTES,
   FRAME_VERSION,
@@ -9,28 +16,40 @@ import {
   SEGMENT_HEADER_BYTES,
   sealFrame,
 } from '../../protocol/operations/entry-frame.ts';
+import { ENTRY_VERSION } from '../../protocol/operations/entry-version.ts';
 import type { HardState } from '../../raft/types.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { SECTOR_BYTES } from '../files/torn-write.ts';
 
-/** The version of a segment and its batches. Batches of format 1 have no trailer. */
-export type LogFormat = 1 | 2;
-export const LOG_FORMAT_VERSION = 2;
+/** The version of a segment and its batches. Format 2 added the trailers of batches, and format 3 the entry version. */
+export type LogFormat = 1 | 2 | 3;
+export const LOG_FORMAT_VERSION = 3;
+/** The first release that reads both LOG_FORMAT_VERSION and ENTRY_VERSION. Earlier releases name it in their error. */
+export const REQUIRED_RELEASE = [0, 15, 0] as const;
+/** The offsets of REQUIRED_RELEASE in a header. Every later format must keep them. */
+const RELEASE_OFFSETS = [72, 74, 76];
 export const LOG_ID_BYTES = 8;
 
 export function writtenFormat(disk: Pick<FileSystem, 'emulation'>): LogFormat {
   return disk.emulation?.format ?? LOG_FORMAT_VERSION;
 }
 
+/** Returns the entry version that this release records in a header of the format. */
+export function writtenEntryVersion(format: LogFormat): number {
+  return format < 3 ? 0 : ENTRY_VERSION;
+}
+
 /** `QLOGSEG`, which the format version follows as a digit. */
 const MAGIC = Uint8Array.of(0x51, 0x4c, 0x4f, 0x47, 0x53, 0x45, 0x47);
 const DIGIT_ZERO = 0x30;
-/** The last byte of a head or trailer in format 2. Like their first byte, it cannot become zero by one flipped bit. */
+/** The last byte of a head or trailer since format 2. Like their first byte, it cannot become zero by one flipped bit. */
 const END_BYTE = 0xff;
 
 /** The first record of a segment. It names the segment that this one continues. */
 export interface SegmentHeader {
   format: LogFormat;
+  /** The newest version of the entries that the segment may contain; 0 before format 3. */
+  entryVersion: number;
   /** Random bytes, drawn when the log was created. They tell its records from those of another log, or in clients' values. */
   logId: Uint8Array;
   /** From 1, rising; as in the file's name. */
@@ -95,19 +114,23 @@ export function writeSegmentHeader(into: Uint8Array, header: SegmentHeader): voi
   record.set(MAGIC, 24);
   record[24 + MAGIC.length] = DIGIT_ZERO + header.format;
   writeU32(record, 32, header.format);
+  writeU32(record, 36, header.entryVersion);
   record.set(header.logId, 40);
   writeU48(record, 48, header.sequence);
   writeU48(record, 54, header.previousSequence);
   writeU48(record, 60, header.previousEndBytes);
   writeU48(record, 66, header.firstBatch);
+  if (header.format >= 3)
+    for (const [part, offset] of RELEASE_OFFSETS.entries())
+      writeU16(record, offset, REQUIRED_RELEASE[part] ?? 0);
   sealFrame(record, { index: header.baseIndex, term: header.baseTerm, kind: RecordKind.segmentHeader });
 }
 
 export type SegmentHeaderReading =
   | { status: 'whole'; header: SegmentHeader }
   | { status: 'blank' }
-  /** Valid, but written by a later version of this program. */
-  | { status: 'unknownVersion'; version: number }
+  /** Valid, but with the format or entry version of a later release. `release` is the first that reads it. */
+  | { status: 'unknownVersion'; format: number; entryVersion: number; release: string }
   | { status: 'bad' };
 
 /** `bytes`: the beginning of the file, at least SEGMENT_HEADER_BYTES. */
@@ -117,12 +140,17 @@ export function readSegmentHeader(bytes: Uint8Array): SegmentHeaderReading {
   for (let at = 0; at < MAGIC.length; at++) {
     if (bytes[24 + at] !== MAGIC[at]) return { status: 'bad' };
   }
-  const version = readU32(bytes, 32);
-  if (version !== 1 && version !== LOG_FORMAT_VERSION) return { status: 'unknownVersion', version };
+  const format = readU32(bytes, 32);
+  const entryVersion = readU32(bytes, 36);
+  if (!isLogFormat(format) || entryVersion > ENTRY_VERSION) {
+    const release = RELEASE_OFFSETS.map((offset) => readU16(bytes, offset)).join('.');
+    return { status: 'unknownVersion', format, entryVersion, release };
+  }
   return {
     status: 'whole',
     header: {
-      format: version,
+      format,
+      entryVersion,
       logId: bytes.slice(40, 40 + LOG_ID_BYTES),
       sequence: readU48(bytes, 48),
       previousSequence: readU48(bytes, 54),
@@ -132,6 +160,10 @@ export function readSegmentHeader(bytes: Uint8Array): SegmentHeaderReading {
       firstBatch: readU48(bytes, 66),
     },
   };
+}
+
+function isLogFormat(format: number): format is LogFormat {
+  return format >= 1 && format <= LOG_FORMAT_VERSION;
 }
 
 /** Fills BATCH_HEAD_BYTES of `into` from `at`. */

@@ -10,6 +10,7 @@ import {
   segmentName,
   sequenceOfSegmentName,
   writeSegmentHeader,
+  writtenEntryVersion,
   writtenFormat,
 } from '../log/segment-format.ts';
 import type { SurvivingLog } from '../surviving-log.ts';
@@ -40,6 +41,7 @@ export async function writeLog(
   const bytes = new Uint8Array(Math.max(SEGMENT_BYTES, SEGMENT_HEADER_BYTES + batchBytes + emptyBytes));
   writeSegmentHeader(bytes, {
     format,
+    entryVersion: writtenEntryVersion(format),
     logId,
     sequence,
     previousSequence: 0,

@@ -89,8 +89,8 @@ export function recordMembers(record: InspectedRecord): Record<string, unknown> 
 function ownMembers(record: InspectedRecord): Record<string, unknown> {
   switch (record.kind) {
     case 'segmentHeader': {
-      const { format, sequence, previousSequence, previousEndBytes, baseIndex } = record;
-      return { format, sequence, previousSequence, previousEndBytes, baseIndex };
+      const { format, entryVersion, sequence, previousSequence, previousEndBytes, baseIndex } = record;
+      return { format, entryVersion, sequence, previousSequence, previousEndBytes, baseIndex };
     }
     case 'batch': {
       const { batchSequence, batchBytes, hardState, refetchIndex, zeroSectors } = record;

@@ -21,14 +21,14 @@ const START = 88 + 72 + 72 + 3 * 44;
 
 const logEndingIn = (last, options = {}) => anyLogEndingIn(last, { ...options, format: 1 });
 
-it('the log continues in a new segment of format 2, and the old one stays unchanged', async () => {
+it('the log continues in a new segment of format 3, and the old one stays unchanged', async () => {
   const fs = (await logEndingIn([entry(4, 5)]))(() => {});
   const before = fs.contentOf(`${FOLDER}/${segmentName(1)}`);
   const { store, recovered } = await open(fs);
   expect(recovered).toMatchObject({ hardState: VOTE, verdicts: [] });
   await appended(store, batchOf([entry(5, 5)]));
   const written = fs.paths().flatMap((path) => readSegmentHeader(fs.contentOf(path)).header?.format ?? []);
-  expect(written).toEqual([1, 2]);
+  expect(written).toEqual([1, 3]);
   expect(fs.contentOf(`${FOLDER}/${segmentName(1)}`)).toEqual(before);
   expect(described((await open(fs.afterKill())).recovered)).toBe('1:1 2:1 3:1 4:5 5:5');
 });

@@ -55,6 +55,8 @@ function open(fs: MemoryFileSystem): Promise<{ store: LogStore; recovered: Recov
 const goldenSegmentName = (format: number, sequence: number) =>
   `${format === 1 ? '' : `format-${format}-`}${segmentName(sequence)}`;
 
+const segmentCountOf = (format: number) => (format === 1 ? 2 : 3);
+
 async function matchesGolden(name: string, bytes: Uint8Array | null): Promise<void> {
   if (bytes === null) throw new Error(`${name} was not written`);
   if (process.env.GOLDEN === 'write') await writeFile(new URL(`${name}.golden`, GOLDEN), bytes);
@@ -65,7 +67,7 @@ async function matchesGolden(name: string, bytes: Uint8Array | null): Promise<vo
 describe('golden files', () => {
   it.each([
     [1, LOG_OF_0_11],
-    [2, undefined],
+    [3, undefined],
   ])('[F1] log format %i is written byte for byte', async (format, emulation) => {
     const fs = createMemoryFileSystem({ emulation });
     const { store } = await open(fs);
@@ -79,10 +81,10 @@ describe('golden files', () => {
       batchOf([entry(3, 2 ** 40, 300)], { currentTerm: 2 ** 40, votedFor: 0, commitIndex: 2 }),
     );
     const last = entry(4, 2 ** 40, format === 1 ? 300 : 1200);
-    if (format === 2) last.data.fill(0);
+    if (format === 3) last.data.fill(0);
     await appended(store, batchOf([last]));
     await store.close();
-    for (let sequence = 1; sequence <= format + 1; sequence++) {
+    for (let sequence = 1; sequence <= segmentCountOf(format); sequence++) {
       await matchesGolden(
         goldenSegmentName(format, sequence),
         fs.contentOf(`${FOLDER}/${segmentName(sequence)}`),
@@ -90,9 +92,9 @@ describe('golden files', () => {
     }
   });
 
-  it.each([1, 2])('[F1] log format %i is read', async (format) => {
+  it.each([1, 2, 3])('[F1] log format %i is read', async (format) => {
     const fs = createMemoryFileSystem();
-    for (let sequence = 1; sequence <= format + 1; sequence++) {
+    for (let sequence = 1; sequence <= segmentCountOf(format); sequence++) {
       const golden = await readFile(new URL(`${goldenSegmentName(format, sequence)}.golden`, GOLDEN));
       fs.plant(`${FOLDER}/${segmentName(sequence)}`, new Uint8Array(golden));
     }
@@ -132,7 +134,8 @@ describe('codecs', () => {
     await checkProperty(
       fc.property(
         fc.record({
-          format: fc.constantFrom(1, 2),
+          format: fc.constantFrom(1, 2, 3),
+          entryVersion: fc.constantFrom(0, 1),
           logId,
           sequence: u48,
           previousSequence: u48,

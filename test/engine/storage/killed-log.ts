@@ -23,7 +23,7 @@ export function open(fs, segmentBytes = 4096) {
  */
 export async function logEndingIn(
   last,
-  { format = 2, hardState = VOTE, segmentBytes = 4096, sequence = 1, disk = {}, earlierBytes = 20 } = {},
+  { format = 3, hardState = VOTE, segmentBytes = 4096, sequence = 1, disk = {}, earlierBytes = 20 } = {},
 ) {
   const fs = createMemoryFileSystem({ emulation: format === 1 ? LOG_OF_0_11 : undefined });
   const { store } = await open(fs, segmentBytes);

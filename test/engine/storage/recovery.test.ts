@@ -431,17 +431,6 @@ describe('files', () => {
     expect(again.store.status().segments).toBeLessThanOrEqual(2);
     opened = again.store;
   });
-
-  it('[W9] a format of a later version is refused, not guessed at', async () => {
-    const { store } = await open(fs);
-    await store.close();
-    const { sealFrame } = await import('../../../engine/protocol/operations/entry-frame.ts');
-    const disk = changed(1, (bytes) => {
-      bytes[32] = 3;
-      sealFrame(bytes.subarray(0, 88), { index: 0, term: 0, kind: 65 });
-    });
-    await expect(open(disk)).rejects.toThrow('log format 3');
-  });
 });
 
 describe('the only copy of a vote or of the refetch index', () => {
