@@ -47,9 +47,9 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
   const shown = state === 'running' ? (hasVote ? part : 'no vote yet') : state;
   const known = `${name}  ${shown.padEnd(12)} term ${currentTerm}  ${last}commit ${commitIndex}`;
   if (profileOf(status).isPartial) return { tone: 'table', text: known };
-  if (process.isSimulated) return { tone: 'table', text: `${known}  applied ${lastApplied}  simulated` };
-  const text = `${known}  applied ${lastApplied}  pid ${process.pid || '–'}  ${process.clientAddress}`;
-  return { tone: 'table', text };
+  const place = process.isSimulated ? 'simulated' : `pid ${process.pid || '–'}  ${process.clientAddress}`;
+  const alarms = status.alarms.length === 0 ? '' : `  alarms: ${status.alarms.join(', ')}`;
+  return { tone: 'table', text: `${known}  applied ${lastApplied}  ${place}${alarms}` };
 }
 
 const MEMBERSHIP_WORDS = {
