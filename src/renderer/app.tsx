@@ -61,7 +61,10 @@ export function App() {
   // A lesson that begins takes the place of an older answer. One of the past does not.
   const running = useCluster(() => (cluster.lesson?.ended === null ? cluster.lesson.title : null));
   useEffect(() => {
-    if (running !== null) closeInspector(ui);
+    if (running === null) return;
+    closeInspector(ui);
+    // A lesson's text can refer to the lag without a `show`.
+    ui.setState({ secondChart: 'lag' });
   }, [running, ui]);
   if (useHasAutoplayEnded()) return <AutoplayEnded />;
   return (

@@ -8,6 +8,8 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, RateSample } from '../model/cluster-view.ts';
 import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
+import { isResponsive } from '../model/process-state.ts';
+import { pendingSyncMs, typicalSyncMs } from '../model/sync-time.ts';
 
 export const SAMPLE_INTERVAL_MS = 500;
 /** A rate covers about a round trip at least. Less than all of it suffices, because statuses are periodic. */
@@ -121,7 +123,9 @@ export class RateSampler {
       writeP50Ms: rounded(leader?.clients.writeP50Ms ?? 0),
       writeP99Ms: rounded(leader?.clients.writeP99Ms ?? 0),
       lag: this.#lag(view, leader),
-      sync: view.nodes.flatMap(({ status }) => (status === null ? [] : syncTimes(status))),
+      sync: view.nodes.flatMap((node) =>
+        node.status !== null && isResponsive(node) ? syncTimes(node.status) : [],
+      ),
     };
   }
 
@@ -167,9 +171,12 @@ export class RateSampler {
 }
 
 /** A pending fsync counts toward the p99 with its duration so far, so that a hung disk rises in the chart. */
-function syncTimes({ nodeId, disk }: NodeStatus): RateSample['sync'][number] {
-  const p99Ms = Math.max(disk.syncP99Ms, disk.syncInFlightMs);
-  return { nodeId, p50Ms: rounded(disk.syncP50Ms), p99Ms: rounded(p99Ms) };
+function syncTimes(status: NodeStatus): RateSample['sync'][number] {
+  const { nodeId, disk } = status;
+  const p99Ms = Math.max(disk.syncP99Ms, pendingSyncMs(status));
+  const times = { nodeId, p50Ms: rounded(disk.syncP50Ms), p99Ms: rounded(p99Ms) };
+  const typicalMs = typicalSyncMs(status);
+  return typicalMs > disk.syncP50Ms ? { ...times, stalledMs: rounded(typicalMs) } : times;
 }
 
 /** Every picture on a tape repeats the last 600 samples: with all their digits they were most of what a jump had to read. */

@@ -5,6 +5,7 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { majorityOf } from '../../analysis/model/membership.ts';
+import { hasSlowSync } from '../../analysis/model/sync-time.ts';
 
 /** `unsynced`: no fsync has completed. `unwritten`: the fsync succeeded without writing. */
 export type RiskKind = 'unsynced' | 'unwritten' | 'damaged' | 'repairing';
@@ -21,9 +22,6 @@ export interface LogAtRisk {
   isDead: boolean;
   risks: readonly RiskRange[];
 }
-
-/** A healthy disk syncs within this time, which is shorter than the interval between two statuses. */
-const SLOW_SYNC_MS = 100;
 
 /**
  * Returns the ranges, most serious first. Under load, the newest entries always wait briefly for an fsync, so unsynced
@@ -44,10 +42,7 @@ export function risksOf(
   }
   for (const { first, last } of status.injectedPlaces?.unwritten ?? [])
     risks.push({ kind: 'unwritten', first, last });
-  const isImpaired =
-    faults.disk.length > 0 ||
-    alarms.includes('noSpace') ||
-    Math.max(disk.syncInFlightMs, disk.syncP50Ms) > SLOW_SYNC_MS;
+  const isImpaired = faults.disk.length > 0 || alarms.includes('noSpace') || hasSlowSync(status);
   const first = Math.max(disk.syncedIndex + 1, raft.firstIndex);
   if ((isStepping || isImpaired) && first <= raft.lastIndex)
     risks.push({ kind: 'unsynced', first, last: raft.lastIndex });

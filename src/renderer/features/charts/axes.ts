@@ -14,6 +14,11 @@ export function timeLabels(spanMs: number): { ageMs: number; text: string }[] {
   }));
 }
 
+/** Formats a duration on a value axis: `0.5 ms`, `10 s`. */
+export function axisTime(ms: number): string {
+  return ms >= 1000 ? `${ms / 1000} s` : `${Math.round(ms * 100) / 100} ms`;
+}
+
 export interface ValueAxis {
   ticks: number[];
   /** Returns the height of a value, from 0 at the bottom to 1 at the last tick. */

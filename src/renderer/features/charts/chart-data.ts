@@ -7,7 +7,7 @@ import type { Outage } from '../../../analysis/model/fault-result.ts';
 import { addToGroup } from '../../../checkers/linearizability/groups.ts';
 
 /** Figures with a line for each node. */
-const NODE_SERIES = ['lag', 'sync'] as const;
+const NODE_SERIES = ['lag', 'sync', 'syncMedian'] as const;
 export type NodeSeries = (typeof NODE_SERIES)[number];
 type NodeKey = `${NodeSeries}${number}`;
 
@@ -19,7 +19,7 @@ export interface ChartRow {
   /** Null where nothing was written: a gap in the line, not a zero. */
   p50: number | null;
   p99: number | null;
-  /** `lag1`, `sync1`: entries behind the leader and sync p99 of node 1. */
+  /** `lag1`, `sync1`, `syncMedian1`: the lag in entries, the fsync p99 and the median fsync time of node 1. */
   [series: NodeKey]: number;
 }
 
@@ -40,7 +40,11 @@ export function chartRows(samples: readonly RateSample[], since: number): ChartR
       p99: wrote ? sample.writeP99Ms : null,
     };
     for (const { nodeId, entries } of sample.lag) row[`lag${nodeId}`] = entries;
-    for (const { nodeId, p99Ms } of sample.sync) if (p99Ms > 0) row[`sync${nodeId}`] = p99Ms;
+    for (const { nodeId, p50Ms, p99Ms, stalledMs } of sample.sync) {
+      if (p99Ms > 0) row[`sync${nodeId}`] = p99Ms;
+      const medianMs = stalledMs ?? p50Ms;
+      if (medianMs > 0) row[`syncMedian${nodeId}`] = medianMs;
+    }
     rows.push(row);
   }
   // Clocks of three processes: order before drawing.

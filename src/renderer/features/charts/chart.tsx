@@ -1,11 +1,12 @@
 // One chart: its title, its current values and its plot.
 import type { ReactNode } from 'react';
-import type { ChartId } from '../../../shared/charts.ts';
+import { type ChartId, isSecondChartId } from '../../../shared/charts.ts';
 import { Figure } from '../../components/figure.tsx';
 import { Explained } from '../../components/term.tsx';
+import { ChartSwitch } from './chart-switch.tsx';
 import { Plot, type PlotProps } from './plot.tsx';
 
-interface ChartProps extends PlotProps {
+export interface ChartProps extends PlotProps {
   title: string;
   unit: string;
   /** Set for a chart of the right column, which can fill the window in Present. */
@@ -21,9 +22,15 @@ export function Chart({ title, unit, id, children, empty, ...plot }: ChartProps)
   return (
     <Figure name={title} figureId={id} className="chart" data-testid={id && `chart-${id}`}>
       <figcaption>
-        <span className="chart-title">
-          <Explained text={title} />
-        </span>
+        {id !== undefined && isSecondChartId(id) ? (
+          <ChartSwitch id={id}>
+            <Explained text={title} isRepeated />
+          </ChartSwitch>
+        ) : (
+          <span className="chart-title">
+            <Explained text={title} />
+          </span>
+        )}
         <span className="truncate text-small text-faint">
           <Explained text={unit} isRepeated />
         </span>

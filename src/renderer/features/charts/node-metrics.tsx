@@ -1,15 +1,12 @@
 // A node's fsync time over the last minute and, on the leader, the write latency.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { axisTime } from './axes.ts';
 import { Chart } from './chart.tsx';
 import { LATENCY, nodeSeries } from './series.ts';
 import { useChartData } from './use-chart-data.ts';
 
 const SPAN_MS = 60_000;
-
-function axisTime(ms: number): string {
-  return ms >= 1000 ? `${ms / 1000} s` : `${Math.round(ms * 100) / 100} ms`;
-}
 
 export function NodeMetrics({ nodeId, isLeader }: { nodeId: NodeId; isLeader: boolean }) {
   const data = useChartData(SPAN_MS);

@@ -1,15 +1,26 @@
 // The charts of the right column, over the last seconds, or since the latest incident.
 
-import { type ComponentType, createElement, memo } from 'react';
+import { memo } from 'react';
 import { assess } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
-import { CHART_IDS, CHARTS, type ChartId, isChartId } from '../../../shared/charts.ts';
-import { useIsSimulated, useView } from '../../hooks/panel-context.tsx';
+import { SLOW_SYNC_MS } from '../../../analysis/model/sync-time.ts';
+import { CHARTS, type ChartId, isChartId, type SecondChartId } from '../../../shared/charts.ts';
+import { useInterface, useIsSimulated, useView } from '../../hooks/panel-context.tsx';
 import { useEnlarged } from '../../hooks/use-presentation.ts';
 import { useStageView } from '../../hooks/use-stage-view.ts';
 import { fittingName } from '../../model/text/appearance.ts';
-import { axisCount, count, fitted, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
-import { Chart } from './chart.tsx';
+import {
+  axisCount,
+  count,
+  fitted,
+  latency,
+  milliseconds,
+  shortCount,
+  UNKNOWN,
+} from '../../model/text/format.ts';
+import { axisTime } from './axes.ts';
+import { Chart, type ChartProps } from './chart.tsx';
+import { nodesOfSeries } from './chart-data.ts';
 import { nodeSeries, READS, WRITES } from './series.ts';
 import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';
 
@@ -20,6 +31,8 @@ const SLOW_SPAN_MS = 32_000;
 const STALE_MS = 3000;
 /** A healthy follower under load is a few entries behind. */
 const NORMAL_LAG_ENTRIES = 10;
+/** The fsync time of a healthy disk varies within this range. */
+const NORMAL_SYNC_MS = 20;
 /** Occasional reads, such as those that verify a failover, get no line: they stay below this share of the writes. */
 const READS_SHARE_MIN = 0.5;
 
@@ -31,19 +44,25 @@ interface SideChartProps {
   hasMarkerLabels: boolean;
 }
 
-const COMPONENTS: Record<ChartId, ComponentType<SideChartProps>> = {
-  throughput: ThroughputChart,
-  lag: LagChart,
-};
+/** How a chart with a line for each node draws its metric. */
+type NodeLines = Omit<ChartProps, keyof SideChartProps>;
 
 export const SideCharts = memo(function SideCharts() {
   const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS, { keepsIncident: true });
   const enlarged = useEnlarged();
+  const secondChart = useInterface((state) => state.secondChart);
+  const shown: ChartId[] = isChartId(enlarged) ? [enlarged] : ['throughput', secondChart];
   return (
     <div className="side-charts" data-region="charts">
-      {(isChartId(enlarged) ? [enlarged] : CHART_IDS).map((id, row) =>
-        createElement(COMPONENTS[id], { key: id, id, ...CHARTS[id], data, hasMarkerLabels: row === 0 }),
-      )}
+      {shown.map((id, row) => {
+        const chart = { ...CHARTS[id], data, hasMarkerLabels: row === 0 };
+        // The second chart keeps its key, so that its title keeps the focus after a switch.
+        return id === 'throughput' ? (
+          <ThroughputChart key="first" id={id} {...chart} />
+        ) : (
+          <SecondChart key="second" id={id} {...chart} />
+        );
+      })}
     </div>
   );
 });
@@ -92,22 +111,50 @@ function rateWithoutSample({ samples, at }: ClusterView): string | null {
   return at - sample.at > STALE_MS ? '0' : null;
 }
 
-function LagChart({ data, ...chart }: SideChartProps) {
-  const series = nodeSeries(data, 'lag');
+function SecondChart({ title, ...chart }: SideChartProps & { id: SecondChartId }) {
+  const { id, data } = chart;
   const reason = useView(noLagReason);
+  const isSimulated = useIsSimulated() && id === 'fsync';
+  const lines = id === 'lag' ? lagLines(data, reason) : syncLines(data);
+  return <Chart {...chart} {...lines} title={isSimulated ? 'Simulated fsync time' : title} hasWideRange />;
+}
+
+function lagLines(data: ChartData, reasonIfEmpty: string): NodeLines {
+  const series = nodeSeries(data, 'lag');
+  return {
+    series,
+    format: count,
+    axisFormat: axisCount,
+    axisMin: 2 * NORMAL_LAG_ENTRIES,
+    empty: series.length === 0 ? reasonIfEmpty : null,
+    children: <WorstLag data={data} />,
+  };
+}
+
+function syncLines(data: ChartData): NodeLines {
+  const series = nodeSeries(data, 'syncMedian');
+  return {
+    series,
+    format: milliseconds,
+    axisFormat: axisTime,
+    axisMin: NORMAL_SYNC_MS,
+    empty: series.length === 0 ? 'No node has reported an fsync time in this period.' : null,
+    children: <WorstSync data={data} />,
+  };
+}
+
+/** Shows the highest current value, and names its node if no other node is slow. */
+function WorstSync({ data: { current } }: { data: ChartData }) {
+  const times = nodesOfSeries(current === undefined ? [] : [current], 'syncMedian').map((nodeId) => ({
+    nodeId,
+    ms: current?.[`syncMedian${nodeId}`] ?? 0,
+  }));
+  const [slow, ...otherSlow] = times.filter(({ ms }) => ms > SLOW_SYNC_MS);
   return (
-    <Chart
-      {...chart}
-      data={data}
-      series={series}
-      format={count}
-      axisFormat={axisCount}
-      axisMin={2 * NORMAL_LAG_ENTRIES}
-      hasWideRange
-      empty={series.length === 0 ? reason : null}
-    >
-      <WorstLag data={data} />
-    </Chart>
+    <b className="chart-value" data-testid="fsync">
+      {slow !== undefined && otherSlow.length === 0 ? <small>{fittingName(slow.nodeId)} </small> : null}
+      {latency(Math.max(0, ...times.map(({ ms }) => ms)))}
+    </b>
   );
 }
 

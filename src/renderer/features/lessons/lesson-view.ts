@@ -3,7 +3,7 @@ import { useEffect } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
-import { isChartId } from '../../../shared/charts.ts';
+import { isChartId, isSecondChartId } from '../../../shared/charts.ts';
 import { DISK_SUBJECTS, isDiskSubjectId } from '../../../shared/disk-subjects.ts';
 import { usePanel, useView } from '../../hooks/panel-context.tsx';
 import { DISK_STATE } from '../../store/disk-state.ts';
@@ -51,6 +51,7 @@ function openView(stores: Stores, name: string, memberId: NodeId | null): void {
   const disk = stores.of(DISK_STATE);
   closeInspector(ui);
   ui.setState({ enlarged: enlargedBy(name) });
+  if (isSecondChartId(name)) ui.setState({ secondChart: name });
   if (name === 'disk') disk.setState({ diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
   if (isDiskSubjectId(name)) disk.setState({ isComparingModes: false });
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });

@@ -15,6 +15,7 @@ import { latestClaimant } from '../../../analysis/model/leader.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { reportedFigures } from '../../../analysis/model/reported.ts';
+import { hasSlowSync, typicalSyncMs } from '../../../analysis/model/sync-time.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
 import { fitted, latency, UNKNOWN } from '../../model/text/format.ts';
 import { stateText } from '../../model/text/state-text.ts';
@@ -35,7 +36,7 @@ export interface Tally {
 }
 
 export interface CardContent {
-  /** The commit index and the lag. The fsync time replaces the commit index while it is slow or hung. */
+  /** The commit index and the lag. The fsync time replaces the commit index while any node's disk is slow or hung. */
   metrics: readonly [Metric, Metric];
   /** In step mode, the node's vote, commit index and last index, which replace the metrics. Otherwise null. */
   stepMetrics: readonly [Metric, Metric, Metric] | null;
@@ -63,7 +64,6 @@ export interface CardContent {
 
 /** An election takes milliseconds, so the winner's tally stays for this long. */
 const TALLY_MS = 6000;
-const SLOW_SYNC_MS = 100;
 const HIGH_LAG_ENTRIES = 50;
 
 /** `hasApplies`: the recording has every apply, so an applied index of 0 is known. */
@@ -83,7 +83,7 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
   const term = node.status?.raft.currentTerm ?? 0;
   const isSuperseded =
     isThirdParty && isLeader && term < (latestClaimant(view)?.status?.raft.currentTerm ?? 0);
-  const syncMetric = view.step === undefined ? slowSyncMetric(node) : null;
+  const syncMetric = view.step === undefined ? syncMetricOf(view, node) : null;
   return {
     metrics: [
       syncMetric ?? { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
@@ -164,12 +164,10 @@ function lagMetric(lag: number | null): Metric {
   return { label: 'Lag', value: lag === null ? UNKNOWN : fitted(lag), isBad: (lag ?? 0) >= HIGH_LAG_ENTRIES };
 }
 
-function slowSyncMetric({ status }: NodeView): Metric | null {
-  // On a full disk, the write in flight waits for space and not for an fsync.
-  if (status?.alarms.includes('noSpace')) return null;
-  const { syncP50Ms = 0, syncInFlightMs = 0 } = status?.disk ?? {};
-  const ms = syncInFlightMs > SLOW_SYNC_MS ? Math.max(syncInFlightMs, syncP50Ms) : syncP50Ms;
-  return ms > SLOW_SYNC_MS ? { label: 'fsync', value: latency(ms), isBad: true } : null;
+/** Returns the node's fsync time while any node's is slow, so that the cards can be compared. */
+function syncMetricOf({ nodes }: ClusterView, { status }: NodeView): Metric | null {
+  if (status === null || !nodes.some((node) => node.status !== null && hasSlowSync(node.status))) return null;
+  return { label: 'fsync', value: latency(typicalSyncMs(status)), isBad: hasSlowSync(status) };
 }
 
 const EXIT_LABELS: Partial<Record<ExitCause, string>> = {

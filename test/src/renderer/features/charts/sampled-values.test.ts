@@ -19,6 +19,7 @@ test('a hung fsync is drawn with its duration so far, and an idle disk is not dr
     statusItem(3, { disk: { syncP99Ms: 0 } }),
   );
   expect([row?.sync1, row?.sync2, row?.sync3]).toEqual([1.9, 8000, undefined]);
+  expect(row?.syncMedian2).toBe(8000);
 });
 
 test.each([0, 20])('entries that await an fsync count as lag with matchIndex %i', (matchIndex) => {
@@ -36,4 +37,8 @@ test('the charts of an idle cluster keep moving while an fsync hangs', () => {
     (ms) => sampler.sample(viewAfter(statusItem(2, { disk: { syncInFlightMs: ms } })), START + ms) ?? [],
   );
   expect(restingSamples({ samples: [], isResting: false }, { samples, feed: [] }).isResting).toBe(false);
+});
+
+test('the wait for space on a full disk is not drawn as an fsync time', () => {
+  expect(rowAfter(statusItem(2, { alarms: ['noSpace'], disk: { syncInFlightMs: 8000 } }))?.sync2).toBe(1.9);
 });

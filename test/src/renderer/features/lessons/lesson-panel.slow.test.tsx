@@ -289,6 +289,7 @@ test.each([
   { view: 'election', figures: ['Drawing'] },
   { view: 'throughput', figures: ['Throughput'] },
   { view: 'lag', figures: ['Replication lag'] },
+  { view: 'fsync', figures: ['fsync time'] },
 ])('Present shows $figures above a question for $view', async ({ view, figures }) => {
   setElementHeight(400);
   const { ui, happen } = await openPanel(<App />);
@@ -296,6 +297,17 @@ test.each([
   await act(async () => happen(lesson({ show: { at: START, view }, stop: stop(2, QUESTION) })));
   expect(screen.getAllByRole('figure').map((figure) => figure.getAttribute('aria-label'))).toEqual(figures);
   expect(screen.getByTestId('lesson').dataset.prompt).toBe('question');
+});
+
+test('a step opens the fsync chart, whose title switches to the lag and keeps the focus', async () => {
+  const { happen } = await openPanel(<App />);
+  await act(async () => happen(lesson({ show: { at: START, view: 'fsync' } })));
+  await act(async () => happen(lesson({ show: { at: START + 1, view: 'metrics' } })));
+  const title = screen.getByRole('button', { name: 'fsync time' });
+  act(() => title.focus());
+  fireEvent.click(title);
+  expect(screen.queryByTestId('chart-fsync')).toBeNull();
+  expect(document.activeElement).toBe(screen.getByRole('button', { name: 'Replication lag' }));
 });
 
 test('ending a lesson does not end Present mode', async () => {
