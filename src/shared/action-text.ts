@@ -3,6 +3,7 @@
 import { groupDigits } from '../../engine/protocol/bytes/group-digits.ts';
 import { describeTiming } from '../../engine/protocol/control/election-timing.ts';
 import {
+  type DiskFault,
   diskFaultName,
   diskFaultWords,
   LINK_EFFECTS,
@@ -130,13 +131,9 @@ const PHRASES: { [K in Kind]: Phrases<K> } = {
     label: 'Injecting a disk fault',
     line: ({ fault }, names) => `Disk fault on ${names}: ${diskFaultWords(fault)}`,
     name: ({ fault }) => diskFaultName(fault),
-    during: (fault) => `${subject(fault.nodeIds, 'has', 'have')} a ${diskNoun(fault)}`,
-    after: (fault) => `${subject(fault.nodeIds, 'had')} a ${diskNoun(fault)}`,
-    // The row describes only the injection, because no call may have failed yet.
-    row: ({ nodeIds, fault }) =>
-      nodeIds
-        .map((id) => `${nodeName(id)}: ${diskFaultWords(fault).replace('fails', 'was set to fail')}`)
-        .join('; '),
+    during: (fault) => `${subject(fault.nodeIds, 'has', 'have')} ${diskNoun(fault, 'do')}`,
+    after: (fault) => `${subject(fault.nodeIds, 'had')} ${diskNoun(fault, 'did')}`,
+    row: ({ nodeIds, fault }) => nodeIds.map((id) => `${nodeName(id)}: ${injectionWords(fault)}`).join('; '),
     status: (nodeIds) => `disk ${nodeIds.length === 1 ? 'fault' : 'faults'} on ${listOf(nodeIds)}`,
     effect: 'had a disk fault',
   },
@@ -318,8 +315,16 @@ function linksClause({ links }: Of<'link'>, verb: string): string {
   return listed(clauses);
 }
 
-function diskNoun({ fault }: Of<'disk'>): string {
-  return diskFaultName(fault).replace('disk full', 'full disk');
+function diskNoun({ fault }: Of<'disk'>, auxiliary: 'do' | 'did'): string {
+  if (fault.effect.kind === 'lyingSync') return `fsyncs that ${auxiliary} not reach the disk`;
+  return `a ${diskFaultName(fault).replace('disk full', 'full disk')}`;
+}
+
+/** Describes only the injection, because no call may have failed yet. */
+function injectionWords(fault: DiskFault): string {
+  const words = diskFaultWords(fault);
+  const isFull = fault.effect.kind === 'error' && fault.effect.code === 'ENOSPC';
+  return isFull ? `disk full (${words})` : words.replace('fails', 'was set to fail');
 }
 
 function corruptionClause({ nodeIds, index }: Of<'corrupt'>, verb: string): string {

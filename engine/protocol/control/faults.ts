@@ -21,11 +21,19 @@ export const DISK_OPERATIONS = [
 ] as const;
 export type DiskOperation = (typeof DISK_OPERATIONS)[number];
 
-/** The error codes that a fault can inject. `name` and `costs` are those of `EffectFacts`. */
+/** The error codes that a fault can inject. The fields are those of `EffectFacts`. */
 const DISK_ERRORS = {
-  EIO: { name: (call) => `failing ${call}`, costs: 'process' },
-  ENOSPC: { name: () => 'disk full', costs: 'service' },
-} satisfies Record<string, { name(call: string): string; costs: DiskFaultCost }>;
+  EIO: {
+    name: (call) => `failing ${call}`,
+    costs: 'process',
+    explanation: 'A node exits when a write or fsync of its log fails, because a retry is unsafe.',
+  },
+  ENOSPC: {
+    name: () => 'disk full',
+    costs: 'service',
+    explanation: 'A node with a full disk cannot store new entries, so it falls behind while clients write.',
+  },
+} satisfies Record<string, { name(call: string): string; costs: DiskFaultCost; explanation: string }>;
 export type DiskErrorCode = keyof typeof DISK_ERRORS;
 export const DISK_ERROR_CODES = Object.keys(DISK_ERRORS) as readonly DiskErrorCode[];
 
@@ -58,6 +66,8 @@ interface EffectFacts<Effect> {
   /** The short name of the fault. `call` is the affected call, such as "fsync", or "disk" if there are several. */
   name(effect: Effect, call: string): string;
   costs(effect: Effect): DiskFaultCost;
+  /** Explains what the effect does to a node if it applies to the writes or fsyncs of the log. */
+  explanation(effect: Effect): string;
   /** The calls to which the effect can apply. */
   fits: readonly DiskOperation[];
   /** The effect's numeric parameter, if it has one. */
@@ -73,6 +83,7 @@ export const DISK_EFFECTS: {
     words: ({ code }) => `fails with ${code}`,
     name: ({ code }, call) => DISK_ERRORS[code].name(call),
     costs: ({ code }) => DISK_ERRORS[code].costs,
+    explanation: ({ code }) => DISK_ERRORS[code].explanation,
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'error', code: 'EIO' }),
   },
@@ -80,6 +91,8 @@ export const DISK_EFFECTS: {
     words: ({ delayMs }) => `takes ${delayMs < 1000 ? `${delayMs} ms` : `${delayMs / 1000} s`} longer`,
     name: (_, call) => `slow ${call}`,
     costs: () => 'time',
+    explanation: () =>
+      'A node acknowledges an entry only when it is on disk, so a slow disk delays its acknowledgements.',
     fits: DISK_OPERATIONS,
     figure: { label: 'Delay by', unit: 'ms', usual: 200, min: 1, max: 60_000 },
     of: (delayMs) => ({ kind: 'delay', delayMs }),
@@ -88,6 +101,8 @@ export const DISK_EFFECTS: {
     words: () => 'never returns',
     name: (_, call) => `hung ${call}`,
     costs: () => 'service',
+    explanation: () =>
+      'A node acknowledges an entry only when it is on disk, so it acknowledges no new entry while its disk hangs.',
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'hang' }),
   },
@@ -95,6 +110,8 @@ export const DISK_EFFECTS: {
     words: () => 'fails after writing half of the bytes',
     name: () => 'torn write',
     costs: () => 'process',
+    explanation: () =>
+      'A node exits when a write to its log is torn, and discards the incomplete record at its next start.',
     fits: ['write'],
     of: () => ({ kind: 'shortWrite' }),
   },
@@ -102,6 +119,8 @@ export const DISK_EFFECTS: {
     words: () => 'flips one bit',
     name: () => 'bit flip',
     costs: () => 'data',
+    explanation: () =>
+      'A write that flips a bit reports success. The node can detect the damage only when it reads the record back, as it does at startup.',
     fits: ['write', 'read'],
     of: () => ({ kind: 'bitFlip' }),
   },
@@ -109,6 +128,8 @@ export const DISK_EFFECTS: {
     words: () => 'succeeds without writing',
     name: () => 'lost fsync',
     costs: () => 'data',
+    explanation: () =>
+      'An fsync that succeeds without writing goes unnoticed until a power cut. Writes that were acknowledged after such an fsync can then be lost.',
     fits: ['sync', 'syncFolder'],
     of: () => ({ kind: 'lyingSync' }),
   },
@@ -166,6 +187,17 @@ export function diskFaultCost({
 }: Pick<DiskFault, 'effect' | 'pathContains'>): DiskFaultCost {
   if (effect.kind === 'error' && pathContains === NEW_SNAPSHOT) return 'snapshot';
   return factsOf(effect).costs(effect);
+}
+
+/** Explains in whole sentences what a fault does to its node. */
+export function diskFaultExplanation(fault: DiskFault): string {
+  const { effect, operations, pathContains } = fault;
+  if (diskFaultCost(fault) === 'snapshot')
+    return 'A node whose snapshots fail continues to store entries, but cannot compact its log.';
+  if (pathContains === undefined && (operations.includes('write') || operations.includes('sync')))
+    return factsOf(effect).explanation(effect);
+  const files = pathContains === undefined ? '' : ` on files whose path contains "${pathContains}"`;
+  return `The fault affects only ${operations.map(diskOperationName).join(', ')} calls${files}.`;
 }
 
 /** The detail that marks the message of an injected disk error. */

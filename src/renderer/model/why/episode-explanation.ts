@@ -2,7 +2,7 @@
 
 import { ExitCode } from '../../../../engine/protocol/control/control.ts';
 import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
-import { diskOperationName } from '../../../../engine/protocol/control/faults.ts';
+import { diskFaultExplanation, diskOperationName } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { isResponsive, isSuspended } from '../../../analysis/model/process-state.ts';
@@ -240,10 +240,13 @@ function faultyDisks(episodes: readonly Episode[]): readonly string[] {
   return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
 }
 
-function lieOutcome({ from }: Episode, { broken }: Context): string {
-  const rule =
-    'An fsync that succeeds without writing goes unnoticed until a power cut. Writes that were acknowledged after such an fsync can then be lost.';
-  return broken === null || broken.to < from
+function diskExplanations({ faults }: Episode): string[] {
+  return [...new Set(faults.flatMap(({ disk }) => disk.map(diskFaultExplanation)))];
+}
+
+function lieOutcome(episode: Episode, { broken }: Context): string {
+  const rule = diskExplanations(episode).join(' ');
+  return broken === null || broken.to < episode.from
     ? rule
     : `${rule} A safety violation followed: ${broken.message}.`;
 }
@@ -270,12 +273,8 @@ function faultOutcome(episode: Episode, context: Context): { answer: string; own
   if (elections.length > 0) return { answer: `${overlap} ${told(elections.slice(-1))}`, ownAnswer: overlap };
   if (episode.to === null && context.standstill !== null)
     return { answer: 'No other leader has been elected.' };
-  const so = `No new leader ${episode.to === null ? 'has been' : 'was'} elected during the fault`;
-  const disk =
-    faultyDisks([episode]).length === 0
-      ? ''
-      : ' A node acknowledges an entry only after its fsync, so a node with a slow or full disk falls behind, as the replication lag shows. Writes continue as long as the other nodes form a quorum.';
-  return { answer: `${so}.${disk}` };
+  const outcome = `No new leader ${episode.to === null ? 'has been' : 'was'} elected during the fault.`;
+  return { answer: [outcome, ...diskExplanations(episode)].join(' ') };
 }
 
 /** Where a leader heard no majority any more, and another one was elected while the fault lasted. */

@@ -111,7 +111,8 @@ test('with a lying fsync on all nodes, the result names all and offers to cut th
   withWindow(1, async (window) => {
     for (const line of ['fault all sync-lies', 'set c 3']) await window.type(line);
     expect(stripOf(window.view)).toMatchObject({
-      headline: 'n1, n2 and n3 have a lost fsync. No power cut has exposed the fault yet.',
+      headline:
+        'n1, n2 and n3 have fsyncs that do not reach the disk. No power cut has exposed the fault yet.',
       remedies: [{ command: { type: 'powerCut', target: null } }],
     });
   }));

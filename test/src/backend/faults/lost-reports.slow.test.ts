@@ -115,7 +115,7 @@ test('a failing fsync that has struck is not called removed when a heal ends ano
   }));
 
 test.each([
-  ['fill n1', /^n1: write was set to fail with ENOSPC$/],
+  ['fill n1', /^n1: disk full \(write fails with ENOSPC\)$/],
   ['fault n1 sync-fails,set a 2', /^n1 is down: its disk failed$/],
   ['fault n1 sync-fails,fault n3 sync-fails,load 20', /^n1 and n3 are down: disk failed$/],
   ['fault n1 sync-fails,fault n3 sync-fails,load 20,heal', /^n1 and n3 were down .*: disk failed$/],
