@@ -53,6 +53,7 @@ export class IncidentReducer {
   #view: ClusterView;
   #now = 0;
   #isTicking = false;
+  #hasRestored = false;
   #requests: Request[] = [];
 
   /** Without `createLedger`, no write is read back. */
@@ -80,6 +81,7 @@ export class IncidentReducer {
     switch (report.type) {
       case 'acknowledged':
         this.#ledger.add(report.write);
+        if (report.write.isRestore) this.#hasRestored = true;
         return;
       case 'attempt':
         this.#failovers.takeAttempt(report);
@@ -161,6 +163,7 @@ export class IncidentReducer {
     this.#show(null);
     if (reason !== 'reset') return;
     this.#ledger = this.#createLedger?.() ?? new WriteLedger();
+    this.#hasRestored = false;
     this.#stalls = new WriteStalls();
     this.#failovers.reset();
     this.commits = new CommitMark();
@@ -293,10 +296,16 @@ export class IncidentReducer {
   /** Adds newly found losses to those that the user has not dismissed. */
   #addLoss(found: LossCount | null | undefined): void {
     if (!found) return;
-    const { writes: shown, finding = null, keys = [] } = this.#view.dataLoss ?? {};
+    const { writes: shown, finding = null, keys = [], isAfterRestore } = this.#view.dataLoss ?? {};
     const lost = (shown?.lost ?? 0) + found.lost;
     const writes = { lost, acknowledged: Math.max(lost, (shown?.acknowledged ?? 0) + found.acknowledged) };
-    this.#recordLoss({ at: this.#now, writes, finding, keys: withLostKeys(keys, found.keys ?? []) });
+    this.#recordLoss({
+      at: this.#now,
+      writes,
+      finding,
+      keys: withLostKeys(keys, found.keys ?? []),
+      ...((isAfterRestore || this.#hasRestored) && { isAfterRestore: true }),
+    });
   }
 
   #recordLoss(dataLoss: DataLoss | null): void {

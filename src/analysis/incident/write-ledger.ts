@@ -24,6 +24,8 @@ export interface AcknowledgedWrite {
   keys: readonly string[];
   /** Whether the write gave its only key a new value. */
   isSet: boolean;
+  /** Whether the write is a batch of a restored backup. */
+  isRestore?: boolean;
 }
 
 /** The writes that were acknowledged before a read-back began. */

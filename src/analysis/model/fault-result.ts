@@ -150,6 +150,8 @@ export interface DataLoss {
   finding: string | null;
   /** Keys of the lost `writes`, the user's own first. It has more than LOST_KEYS_MAX only to show that there are others. */
   keys?: readonly string[] | undefined;
+  /** The app has restored a backup, so `keys` can name keys that the user never typed, and is not recorded. */
+  isAfterRestore?: true | undefined;
 }
 
 export const LOST_KEYS_MAX = 10;

@@ -12,6 +12,8 @@ export interface NodeTtl {
 
 export interface KeyTtl {
   key: ByteString;
+  /** The user selected the key in Keys and did not type it, so it is not recorded. */
+  isPrivate?: true;
   /** The nodes that replied, and whose copy has a TTL or has expired. It is never empty. */
   nodes: readonly NodeTtl[];
 }

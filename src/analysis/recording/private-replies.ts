@@ -2,6 +2,7 @@
 import type { ReplySummary } from '../../../engine/protocol/control/request-report.ts';
 import type { StepView } from '../../../engine/protocol/control/stepping.ts';
 import type { ClientRequest } from '../model/client-request.ts';
+import type { DataLoss } from '../model/fault-result.ts';
 import type { LessonLine, LessonView } from '../model/lesson-view.ts';
 
 /** Replaces a reply. The window shows it as in "reply from n1". */
@@ -27,6 +28,12 @@ export function withoutValues(request: ClientRequest): ClientRequest {
     ...(reply && { reply: summary(reply) }),
     ...(fault?.lostReply && { fault: { ...fault, lostReply: summary(fault.lostReply) } }),
   };
+}
+
+/** Returns the loss without its keys if some of them can come from a backup. */
+export function withoutRestoredKeys(loss: DataLoss): DataLoss {
+  const { keys: _keys, isAfterRestore, ...counts } = loss;
+  return isAfterRestore ? counts : loss;
 }
 
 /** Returns the step without the replies of real nodes. A sandbox holds only the values that were typed into it. */

@@ -18,7 +18,12 @@ import {
 } from '../model/recording-line.ts';
 import { withoutValue } from '../model/typed-write.ts';
 import { sameJson } from '../reducer/reduce.ts';
-import { withoutLessonReplies, withoutReplies, withoutValues } from './private-replies.ts';
+import {
+  withoutLessonReplies,
+  withoutReplies,
+  withoutRestoredKeys,
+  withoutValues,
+} from './private-replies.ts';
 
 const LIVES: Record<ProcessState, Life> = {
   starting: 'starting',
@@ -55,6 +60,8 @@ export class TapeWriter {
     if (view.writes) frame.writes = view.writes.map(withoutValue);
     if (view.lesson) frame.lesson = withoutLessonReplies(view.lesson);
     if (view.step) frame.step = withoutReplies(view.step);
+    if (view.dataLoss) frame.dataLoss = withoutRestoredKeys(view.dataLoss);
+    if (view.keyTtl?.isPrivate) delete frame.keyTtl;
     return { t: this.#time(view.at), frame };
   }
 
@@ -108,6 +115,14 @@ export class TapeWriter {
       case 'step':
         return Object.assign(this.#about(null, at), {
           step: { step: item.step && withoutReplies(item.step) },
+        });
+      case 'keyTtl':
+        return Object.assign(this.#about(null, at), {
+          keyTtl: { keyTtl: item.keyTtl?.isPrivate ? null : item.keyTtl },
+        });
+      case 'dataLoss':
+        return Object.assign(this.#about(null, at), {
+          dataLoss: { dataLoss: item.dataLoss && withoutRestoredKeys(item.dataLoss) },
         });
       case 'call':
       case 'cuts':

@@ -12,6 +12,9 @@ import type { AcknowledgedWrites } from './acknowledged-writes.ts';
 
 const LOOKUP_MS_MAX = 5000;
 
+/** The copies of the key that the cards show. `isTyped`: the key was part of a console command. */
+export type CardCopies = KeyCopies & { isTyped: boolean };
+
 export interface ExpiryTrackerOptions {
   acknowledged: Pick<AcknowledgedWrites, 'indexOf'>;
   /** Creates a client of one node. The caller must close it. */
@@ -32,7 +35,7 @@ export class ExpiryTracker {
   readonly #options: ExpiryTrackerOptions;
   /** The newest version that any node has returned. */
   #newest: Version | null = null;
-  #read: KeyCopies | null = null;
+  #read: CardCopies | null = null;
   #reported: KeyTtl | null = null;
 
   constructor(options: ExpiryTrackerOptions) {
@@ -40,7 +43,7 @@ export class ExpiryTracker {
   }
 
   /** Takes the copies that have just been read, or null if the cards have no key. */
-  take(read: KeyCopies | null): void {
+  take(read: CardCopies | null): void {
     this.#read = read;
     if (this.#newest?.key !== read?.key) this.#newest = null;
     if (read !== null) this.#follow(read);
@@ -92,11 +95,11 @@ function hasRemoved({ record, index }: KeyCopy, { revision }: Version): boolean 
   return record === null && index > revision;
 }
 
-function ttlOf({ key, copies }: KeyCopies, newest: Version): KeyTtl | null {
+function ttlOf({ key, copies, isTyped }: CardCopies, newest: Version): KeyTtl | null {
   const nodes = copies.flatMap((copy): NodeTtl[] => {
     const isExpired = hasRemoved(copy, newest);
     const expiresAt = isExpired ? newest.expiresAt : (copy.record?.expiresAt ?? null);
     return expiresAt === null ? [] : [{ nodeId: copy.nodeId, expiresAt, isExpired }];
   });
-  return nodes.length === 0 ? null : { key, nodes };
+  return nodes.length === 0 ? null : { key, nodes, ...(!isTyped && { isPrivate: true }) };
 }

@@ -29,6 +29,7 @@ import {
   SHOWN_BYTES_MAX,
   type StoredBytes,
 } from '../../shared/key-view.ts';
+import type { CardCopies } from './expiry-tracker.ts';
 import { CopyReader, type CopyReaderOptions } from './key-copies.ts';
 import { KeyPattern } from './key-pattern.ts';
 
@@ -47,7 +48,7 @@ export interface KeyBrowserOptions extends CopyReaderOptions {
   /** Gives JSON values as text. */
   client: () => Client;
   /** Receives the copies of the key that the cards show, or null when that key is replaced or cleared. */
-  onCardCopies?: (copies: KeyCopies | null) => void;
+  onCardCopies?: (copies: CardCopies | null) => void;
 }
 
 export class KeyBrowser {
@@ -57,6 +58,8 @@ export class KeyBrowser {
   readonly #nodes: CopyReader;
   /** The last key that the user wrote. */
   #writtenKey: ByteString | null = null;
+  /** Whether that key was part of a console command. */
+  #isKeyTyped = false;
 
   constructor(options: KeyBrowserOptions) {
     this.#options = options;
@@ -90,13 +93,14 @@ export class KeyBrowser {
       nodeId,
       ...(await this.#record(key, nodeId)),
     }));
-    if (key === this.#writtenKey) this.#options.onCardCopies?.({ key, copies });
+    if (key === this.#writtenKey) this.#options.onCardCopies?.({ key, copies, isTyped: this.#isKeyTyped });
     return { key, copies };
   }
 
   /** Sets the key that the cards show. */
   noteWrite(key: ReplyItem['key']): void {
     this.#showOnCards(keyBytes(key));
+    this.#isKeyTyped = true;
   }
 
   /** Closes the connections to single nodes, and clears the key that the cards show. */
@@ -106,8 +110,10 @@ export class KeyBrowser {
   }
 
   #showOnCards(key: ByteString | null): void {
-    if (key !== this.#writtenKey) this.#options.onCardCopies?.(null);
+    if (key === this.#writtenKey) return;
+    this.#options.onCardCopies?.(null);
     this.#writtenKey = key;
+    this.#isKeyTyped = false;
   }
 
   async write(asked: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {

@@ -23,6 +23,10 @@ export class NamedClients {
     return Array.from(this.#byName.values(), ({ client }) => client);
   }
 
+  has(name: string): boolean {
+    return this.#byName.has(name);
+  }
+
   /** Calls `execute` when the client's earlier commands have ended. If `signal` aborts before it ends, the client is closed. */
   async run<Result>(
     name: string,

@@ -11,6 +11,7 @@ import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClientFaultRequest } from '../../analysis/model/client-fault-request.ts';
+import { withoutPrivateClient } from '../../analysis/recording/client-names.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import { selectionWords, targetWords } from '../../shared/client-fault-text.ts';
 import type { ActionLog } from './action-log.ts';
@@ -23,6 +24,7 @@ interface ClientFaultParts {
   actions: ActionLog;
   nodes(): readonly ManagedNode[];
   createToken(): KillToken;
+  /** Records a notice. Every saved recording has its text, so it must not contain a private name. */
   onRemark(text: string): void;
 }
 
@@ -157,8 +159,10 @@ export class ClientFaults {
     if (state !== 'crashed' && state !== 'stopped') return;
     const lost = this.#held.filter((held) => held.node === nodeId);
     this.#held = this.#held.filter((held) => held.node !== nodeId);
-    for (const { request } of lost)
-      this.#parts.onRemark(`The held request${selectionWords(request)} was lost when n${nodeId} exited`);
+    for (const { request } of lost) {
+      const selection = selectionWords(withoutPrivateClient(request));
+      this.#parts.onRemark(`The held request${selection} was lost when n${nodeId} exited`);
+    }
   }
 
   /** Does not fail if the node exits or the result is late, because the list of requests shows the outcome. */
@@ -172,7 +176,7 @@ export class ClientFaults {
     if (armed === undefined) return;
     const count = this.#forget(armed);
     const verb = armed.request.fault === 'hold-request' ? 'hold' : 'lose';
-    const awaited = `It waited to ${verb} ${targetWords(armed.request)}. Matching requests: ${count}`;
+    const awaited = `It waited to ${verb} ${targetWords(withoutPrivateClient(armed.request))}. Matching requests: ${count}`;
     const text = `The fault never struck, and was disarmed because ${reason}. ${awaited}`;
     this.#parts.onRemark(text);
     armed.reject(new Error(text));

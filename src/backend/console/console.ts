@@ -41,6 +41,7 @@ export interface ConsoleOptions extends StaleGetOptions {
   client: () => Client;
   /** Executes a command with the named client, after that client's earlier commands. */
   named: {
+    has(name: string): boolean;
     run(
       name: string,
       execute: (client: Client) => Promise<ConsoleReply>,
@@ -98,8 +99,16 @@ export class PanelConsole {
     const mode = this.#options.mode();
     const isStep = mode.time === 'stepping' || isSteppingCommand(command);
     return replyTo(command, mode, () =>
-      isStep && runStepping ? runStepping(command, line) : this.run(command, until),
+      isStep && runStepping ? runStepping(command, line) : this.run(this.#withPrivacy(command, line), until),
     );
+  }
+
+  /** Marks the name of another program that a control has supplied. Such a command has no line. */
+  #withPrivacy(command: ConsoleCommand, line: string): ConsoleCommand {
+    if (command.type !== 'clientFault' || command.client === undefined) return command;
+    return line !== '' || this.#options.named.has(command.client)
+      ? command
+      : { ...command, isClientPrivate: true };
   }
 
   /** Executes a command without regard to step mode. */

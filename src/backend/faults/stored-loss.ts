@@ -16,6 +16,7 @@ const schema = z.object({
       writes: z.object({ lost: z.number(), acknowledged: z.number() }).nullable(),
       finding: z.string().nullable(),
       keys: z.array(z.string()).readonly().optional(),
+      isAfterRestore: z.literal(true).optional(),
     })
     .optional(),
 });

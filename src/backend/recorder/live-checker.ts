@@ -147,10 +147,10 @@ export class LiveJudge {
       this.#found({ rule: 'linearizable', ...broken });
     }
     if (term === null) return;
-    const { index, at, key, isWrite } = operation;
+    const { what, index, at, key, isWrite } = operation;
     this.#writes?.step({
       type: 'acknowledged',
-      write: { index, term, at, keys, isSet: isWrite && key !== null },
+      write: { index, term, at, keys, isSet: isWrite && key !== null, isRestore: what === 'bulkLoad' },
     });
     if (!this.#answersNameEntries) return;
     const lost = this.#nodes.checkAnswerAt({ index, term }, String(nodeId ?? node), at);

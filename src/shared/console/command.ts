@@ -4,6 +4,7 @@ import type {
   TransactionOperation,
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { RequestSelection } from '../../analysis/model/client-fault-request.ts';
 import type { DefinedCommand } from './commands.ts';
 import type { NodeTarget } from './node-target.ts';
 
@@ -11,12 +12,14 @@ import type { NodeTarget } from './node-target.ts';
 export type SteppingCommand = DefinedCommand<'steps'>;
 
 type LinkFaultType = { type: 'partition' | 'link' };
+type ClientFaultType = { type: 'clientFault' };
 
 /** `clientName` is set on the outermost command of a line such as `alice: get x`. */
 type Named = { clientName?: string };
 
 export type ConsoleCommand =
-  | Exclude<DefinedCommand, LinkFaultType>
+  | Exclude<DefinedCommand, LinkFaultType | ClientFaultType>
+  | (Extract<DefinedCommand, ClientFaultType> & Pick<RequestSelection, 'isClientPrivate'>)
   /** `isStored` marks a line of a lesson, whose link faults end with the process that applies them. */
   | (Extract<DefinedCommand, LinkFaultType> & { isStored?: true })
   /** Several operations are one transaction, or with `isSeparate` one request each. `isStale` marks one `get --stale`. */
