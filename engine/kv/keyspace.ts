@@ -279,7 +279,18 @@ export class Keyspace {
     return 'type' in results ? results : (results[0] as OperationResult);
   }
 
-  /** The same for several operations, whose results fit one reply together. */
+  /** Runs `read` as if the replicated time were at least `time`, which hides the keys that expire by then. Changes nothing. */
+  readAt<Result>(time: number, read: () => Result): Result {
+    const replicatedTime = this.#store.time;
+    this.#store.time = Math.max(replicatedTime, time);
+    try {
+      return read();
+    } finally {
+      this.#store.time = replicatedTime;
+    }
+  }
+
+  /** Like `read`, for several operations, whose results fit one reply together. */
   readTogether(operations: readonly ReadOperation[]): readonly OperationResult[] | FailedResult {
     return readTogether(this.#store, operations);
   }

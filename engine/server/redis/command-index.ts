@@ -45,10 +45,18 @@ function bind(spec: RespCommandSpec): BoundCommand {
     needsNoAuth: spec.flags.includes('no_auth'),
   };
   if (body.kind === 'local') {
-    return { ...facts, serve: () => unreachable(spec), reply: () => unreachable(spec) };
+    const fail = (): never => unreachable(spec);
+    return { ...facts, serve: fail, serveLocally: fail, reply: fail };
   }
-  const { serve, reply } = queueFunctionsOf(body);
-  return { ...facts, serve: isMeasured ? withSlowLog(serve) : serve, reply };
+  const { serve: unmeasured, reply } = queueFunctionsOf(body);
+  const serve = isMeasured ? withSlowLog(unmeasured) : unmeasured;
+  return { ...facts, serve, serveLocally: withoutExpiredKeys(serve), reply };
+}
+
+/** Like a replica of Redis, a follower hides a key whose TTL has elapsed, although only the leader can remove it. */
+function withoutExpiredKeys(serve: RespServe): RespServe {
+  return (keyspace, session, argv) =>
+    keyspace.readAt(session.node.clusterTime(), () => serve(keyspace, session, argv));
 }
 
 function withSlowLog(serve: RespServe): RespServe {

@@ -224,7 +224,7 @@ export class RespDispatcher implements RespSink {
       const argv = argvOf(args, bound.spec.name);
       session.owed.addRead(argv);
       const slot = session.reserve(args.requestBytes);
-      if (session.readsLocally && !node.isLeader) node.queue.serve(session, slot, bound.serve, argv);
+      if (session.readsLocally && !node.isLeader) node.queue.serve(session, slot, bound.serveLocally, argv);
       else node.queue.read(session, slot, bound.serve, argv);
     } else if (bound.isSet && args.argc === 3 && this.#isSmall(args)) {
       // The most frequent write takes a shorter way: see set-entry.ts.

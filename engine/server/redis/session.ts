@@ -87,6 +87,8 @@ export interface BoundCommand {
   readonly isSet: boolean;
   /** Only commands on keys have `serve` and `reply`; those of the others throw. */
   readonly serve: RespServe;
+  /** Replaces `serve` on a follower after READONLY. */
+  readonly serveLocally: RespServe;
   readonly reply: RespWriteReply;
 }
 

@@ -1,6 +1,6 @@
-// Answers reads from the present state. A read is postponed while its client has no room for the reply, or when reads have
-// taken too much of this turn. It is answered at the latest before the next write of its connection is applied, so that it
-// never sees that write.
+// Answers reads from the present state. A read is postponed while its client has no room for the reply, when reads have taken
+// too much of this turn, and while a starting node applies its log again. It is answered at the latest before the next write
+// of its connection is applied, so that it never sees that write.
 import type { Keyspace } from '../../kv/keyspace.ts';
 import { textBytes } from '../../protocol/bytes/byte-string.ts';
 import type { Raft } from '../../raft/raft.ts';
@@ -15,7 +15,7 @@ interface PostponedRead {
 
 export interface ReadServerOptions {
   keyspace: Keyspace;
-  raft: Pick<Raft, 'hasDiverged' | 'lastApplied' | 'log'>;
+  raft: Pick<Raft, 'commitIndex' | 'hasDiverged' | 'lastApplied' | 'log'>;
   counters: ClientCounters;
   replyBytesPerTurnMax: number;
   /** Milliseconds, monotonic. */
@@ -30,6 +30,10 @@ const TURN_MS_MAX = 20;
 export class ReadServer {
   readonly #options: ReadServerOptions;
   readonly #postponed = new Map<Requester, PostponedRead[]>();
+  /** The commit index with which the node started. Its previous process may have served the state at that index. */
+  readonly #startIndex: number;
+  /** Whether the node has yet to apply `#startIndex`. */
+  #isReplaying: boolean;
   /** Time that the reads of this turn have taken. */
   #spentMs = 0;
   /** Size of the replies of this turn. */
@@ -37,6 +41,8 @@ export class ReadServer {
 
   constructor(options: ReadServerOptions) {
     this.#options = options;
+    this.#startIndex = options.raft.commitIndex;
+    this.#isReplaying = options.raft.lastApplied < this.#startIndex;
   }
 
   serve(client: Requester, slot: number, serve: AnyServe, context: unknown): void {
@@ -48,11 +54,22 @@ export class ReadServer {
       // A read from this node's own state may have overtaken one that had to be confirmed. Replies are taken in order.
       if (last !== undefined && last.slot > slot) postponed.sort((one, other) => one.slot - other.slot);
       if (postponed[0]?.slot === slot) this.#options.wake();
-    } else if (this.isTurnOver || !client.hasRoomFor(slot)) {
+    } else if (!this.#canServe(client, slot)) {
       this.#postponed.set(client, [{ slot, serve, context }]);
     } else {
       this.#answer(client, { slot, serve, context });
     }
+  }
+
+  #canServe(client: Requester, slot: number): boolean {
+    return !this.#isReplaying && !this.isTurnOver && client.hasRoomFor(slot);
+  }
+
+  /** Call this after entries were applied. Requests a turn for the reads that have waited for the start index. */
+  entriesApplied(): void {
+    if (!this.#isReplaying || this.#options.raft.lastApplied < this.#startIndex) return;
+    this.#isReplaying = false;
+    if (this.#postponed.size > 0) this.#options.wake();
   }
 
   #answer(client: Requester, { slot, serve, context }: PostponedRead): void {
@@ -93,7 +110,7 @@ export class ReadServer {
   /** The client has read replies. */
   hasRoom(client: Requester): void {
     if (this.#postponed.size === 0) return;
-    this.#servePostponed(client, ({ slot }) => !this.isTurnOver && client.hasRoomFor(slot));
+    this.#servePostponed(client, ({ slot }) => this.#canServe(client, slot));
   }
 
   /** The client's write with this slot is about to be applied, which earlier reads must not see. [R8] */
