@@ -1,4 +1,5 @@
 // Checks whether a history is linearizable, key by key and within a budget, and explains a violation.
+import { describeTie, findTies, overlapTies } from './equal-times.ts';
 import { addToGroup } from './groups.ts';
 import {
   describeCall,
@@ -86,8 +87,23 @@ export interface Verdict {
   readonly violation: Violation | null;
 }
 
-/** A history is linearizable if it is for each key (Herlihy & Wing 1990, locality), so each key is checked by itself. */
+/** Reports a violation only if it holds for every order of different processes' lines with equal times. */
 export function checkHistory(history: History, options: CheckOptions = {}): Verdict {
+  const verdict = checkInOrder(history, options);
+  const { violation } = verdict;
+  const ties = violation === null ? [] : findTies(history);
+  if (violation === null || ties.length === 0) return verdict;
+  const overlapped = checkInOrder(overlapTies(history, ties, violation.failing.process), options);
+  if (overlapped.result === 'violation') return overlapped;
+  const keys = verdict.keys.map(
+    (key): KeyVerdict => (key.result === 'violation' ? { ...key, result: 'undecided' } : key),
+  );
+  const reason = describeTie(ties, violation.operations, violation.failing);
+  return { ...verdict, result: 'undecided', reason, keys, violation: null };
+}
+
+/** A history is linearizable if it is for each key (Herlihy & Wing 1990, locality), so each key is checked by itself. */
+function checkInOrder(history: History, options: CheckOptions): Verdict {
   const budget = options.budget ?? CHECK_BUDGET_STEPS;
   const byKey = operationsByKey(history, options);
   const { verdicts, steps } = checkKeys(byKey, budget, options.appends);

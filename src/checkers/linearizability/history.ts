@@ -58,6 +58,11 @@ export interface History {
   readonly operations: readonly Operation[];
   /** Calls and replies are in the order of their times. Otherwise they are in the order of the lines. */
   readonly isTimed: boolean;
+  /**
+   * For each position, the first position with the same time. Present only if the order of different processes' lines with
+   * equal times is unknown. A recording has the order in which its lines were observed.
+   */
+  readonly instants?: Int32Array;
 }
 
 /** Line numbers start at 1. */

@@ -23,7 +23,8 @@ const ERRORS_MAX = 20;
 
 interface OperationLine {
   readonly line: number;
-  readonly time: number | null;
+  /** A bigint is an integer that a number cannot hold exactly, such as nanoseconds since 1970. */
+  readonly time: number | bigint | null;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   /** As JSON, so that process 1 and process "1" are different. */
   readonly processId: string;
@@ -36,7 +37,7 @@ interface OperationLine {
 
 /** `text`: JSON Lines. Empty lines and a byte order mark are skipped. */
 export function parseHistory(text: string): ParsedHistory {
-  const reader = new HistoryReader();
+  const reader = new HistoryReader('unknown');
   let line = 0;
   for (const raw of text.replace(/^\uFEFF/, '').split('\n')) {
     line++;
@@ -53,7 +54,7 @@ export function parseHistory(text: string): ParsedHistory {
 export function historyFromTape(
   lines: Iterable<{ readonly number: number; readonly line: { readonly t: number } }>,
 ): ParsedHistory {
-  const reader = new HistoryReader();
+  const reader = new HistoryReader('observed');
   for (const { number, line } of lines) reader.add({ ...line, time: line.t }, number);
   return reader.finish();
 }
@@ -62,22 +63,30 @@ export function historyFromTape(
 export function historyFromLines(
   entries: Iterable<{ readonly line: number; readonly fields: unknown }>,
 ): ParsedHistory {
-  const reader = new HistoryReader();
+  const reader = new HistoryReader('unknown');
   for (const { line, fields } of entries) reader.add(fields, line);
   return reader.finish();
 }
 
-/** The same for objects. The first one counts as line 1. */
+/** The same for objects, in the order in which they were observed. The first one counts as line 1. */
 export function historyFromEntries(entries: Iterable<HistoryEntry>): ParsedHistory {
-  const reader = new HistoryReader();
+  const reader = new HistoryReader('observed');
   let line = 0;
   for (const entry of entries) reader.add(entry, ++line);
   return reader.finish();
 }
 
+/** Whether the order of different processes' lines with equal times is that of the events. */
+type TieOrder = 'observed' | 'unknown';
+
 class HistoryReader {
   readonly #errors: HistoryError[] = [];
   readonly #lines: OperationLine[] = [];
+  readonly #tieOrder: TieOrder;
+
+  constructor(tieOrder: TieOrder) {
+    this.#tieOrder = tieOrder;
+  }
 
   fail(line: number, message: string): void {
     this.#errors.push({ line, message });
@@ -96,7 +105,7 @@ class HistoryReader {
   finish(): ParsedHistory {
     // Joins only if all lines could be read: otherwise there would be errors about missing calls and replies as well.
     if (this.#errors.length === 0) {
-      const history = joinLines(this.#lines, (line, message) => this.fail(line, message));
+      const history = joinLines(this.#lines, this.#tieOrder, (line, message) => this.fail(line, message));
       if (this.#errors.length === 0) return { ok: true, history };
     }
     const errors = this.#errors.toSorted((a, b) => a.line - b.line);
@@ -154,10 +163,10 @@ function findFaultError(fields: Readonly<Record<string, unknown>>): string | nul
   return null;
 }
 
-function readTime(fields: Readonly<Record<string, unknown>>, name: string): number | null | string {
+function readTime(fields: Readonly<Record<string, unknown>>, name: string): number | bigint | null | string {
   const time = fields[name];
   if (time === undefined || time === null) return null;
-  if (typeof time === 'number' && Number.isFinite(time)) return time;
+  if (typeof time === 'bigint' || (typeof time === 'number' && Number.isFinite(time))) return time;
   return `"${name}" is ${show(time)}: expected a number`;
 }
 
@@ -169,11 +178,11 @@ interface OpenCall {
 
 type Fail = (line: number, message: string) => void;
 
-function joinLines(lines: readonly OperationLine[], fail: Fail): History {
+function joinLines(lines: readonly OperationLine[], tieOrder: TieOrder, fail: Fail): History {
   // Sorts by time only when every line has one.
   const isTimed = lines.length > 0 && lines.every((line) => line.time !== null);
   // Array.sort is stable: lines of equal time keep their order.
-  const ordered = isTimed ? lines.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0)) : lines;
+  const ordered = isTimed ? lines.toSorted(compareTimes) : lines;
 
   const open = new Map<string, OpenCall>();
   const done: Omit<Operation, 'index'>[] = [];
@@ -197,7 +206,23 @@ function joinLines(lines: readonly OperationLine[], fail: Fail): History {
   return {
     operations: done.map((operation, index) => ({ index, ...operation })),
     isTimed,
+    ...(isTimed && tieOrder === 'unknown' && { instants: instantsOf(ordered) }),
   };
+}
+
+function compareTimes(left: OperationLine, right: OperationLine): number {
+  const [a, b] = [left.time ?? 0, right.time ?? 0];
+  return a < b ? -1 : Number(a > b);
+}
+
+function instantsOf(ordered: readonly OperationLine[]): Int32Array {
+  const instants = new Int32Array(ordered.length);
+  let first = 0;
+  for (const [position, line] of ordered.entries()) {
+    if (compareTimes(ordered[first] ?? line, line) !== 0) first = position;
+    instants[position] = first;
+  }
+  return instants;
 }
 
 function withoutCall(line: OperationLine, isTimed: boolean): string {
@@ -232,11 +257,15 @@ function join(call: OpenCall, reply: OperationLine | null, position: number): Om
     outcome,
     callPosition: call.position,
     returnPosition: outcome === 'unknown' ? Number.POSITIVE_INFINITY : position,
-    callTime: line.time,
-    returnTime: reply?.time ?? null,
+    callTime: roundedTimeOf(line),
+    returnTime: reply && roundedTimeOf(reply),
     callLine: line.line,
     returnLine: reply?.line ?? null,
   };
+}
+
+function roundedTimeOf({ time }: OperationLine): number | null {
+  return time === null ? null : Number(time);
 }
 
 /** Lists and objects are only named, because they may be nested too deeply for JSON.stringify. */

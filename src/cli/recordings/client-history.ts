@@ -114,8 +114,9 @@ async function readEntries(
     const rows: string[] = [];
     if (options.keepsRows && parsed.ok) {
       const limit = new SizeLimit();
+      const origin = entries.map(({ fields }) => fields.time).find((time) => typeof time === 'bigint');
       for (const entry of entries) {
-        const row = rowOf(entry);
+        const row = rowOf(entry, origin);
         rows[entry.line - 1] = row;
         limit.checkHeap(row);
       }
@@ -132,7 +133,13 @@ async function readEntries(
   }
 }
 
-function rowOf({ fields: { process, type, f, key, value, time, name, target, until } }: Entry): string {
+/** The page needs only the order of the times. They count from `origin`, so that a number holds them exactly. */
+function rowOf({ fields }: Entry, origin = 0n): string {
+  const { process, type, f, key, value, name, target } = fields;
+  const [time, until] = [fields.time, fields.until].map((each) => {
+    if (typeof each === 'bigint') return Number(each - origin);
+    return typeof each === 'number' ? each - Number(origin) : each;
+  });
   return JSON.stringify(
     type === 'fault' ? { type, name, target, time, until } : { process, type, f, key, value, time },
   );

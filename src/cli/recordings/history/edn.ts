@@ -5,6 +5,7 @@ import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
 import { isRecord } from '../../../analysis/model/message-body.ts';
 import { canonicalJson, type JsonValue } from '../../../checkers/linearizability/json-values.ts';
 import { type Fields, LineError, type Source } from './entries.ts';
+import { restoreExactTimes } from './spelling.ts';
 
 const DEPTH_MAX = 200;
 const OPERATION_CHARACTERS_MAX = 4 * 1024 * 1024;
@@ -117,12 +118,18 @@ export function parseEdnOperation({ line, text }: Source): Fields {
       const name = isRecord(key) ? key.key : key;
       if (typeof name !== 'string' || !FIELDS.has(name)) continue;
       if (name in fields) throw new Error(`:${name} appears twice`);
-      fields[name] = jsonOf(value);
+      fields[name] = name === 'time' && typeof value === 'bigint' ? value : jsonOf(value);
     }
   } catch (error) {
     throw new LineError(line, `invalid EDN: ${(error as Error).message}`);
   }
-  return fields;
+  return restoreExactTimes(fields, () => timeSource(text, fields.time));
+}
+
+/** The parser reports no positions, so this finds the integer after `:time` that rounds to the parsed time. */
+function timeSource(text: string, time: unknown): string | null {
+  const sources = Array.from(text.matchAll(/:time[\s,]+(-?\d+)(?![\d.eE])/g), ([, digits]) => digits);
+  return sources.find((digits) => Number(digits) === time) ?? null;
 }
 
 /** Converts the parser's output so that different EDN values stay different. */

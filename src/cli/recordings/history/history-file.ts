@@ -1,13 +1,14 @@
 // Collects the entries of a history in JSON, EDN or Jepsen's text format.
 
 import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
+import { memberSource } from '../../../../engine/protocol/bytes/json-source.ts';
 import { isRecord } from '../../../analysis/model/message-body.ts';
 import { hasTooManyValues, TOO_MANY_VALUES } from '../../../analysis/recording/json-size.ts';
 import { syntaxAdvice } from '../../../analysis/recording/row-object.ts';
 import { EdnSplitter, parseEdnOperation } from './edn.ts';
 import { type Entry, type Fields, LineError, SizeLimit, type Source } from './entries.ts';
 import { isLogOperation, parseLogOperation, startsLogOperation } from './jepsen-log.ts';
-import { adoptTimes, markTransaction, normalized } from './spelling.ts';
+import { adoptTimes, markTransaction, normalized, restoreExactTimes } from './spelling.ts';
 
 export type HistoryFormat = 'json' | 'edn' | 'log';
 
@@ -114,7 +115,7 @@ function parseJsonEntry({ line, text }: Source): Fields {
   if (hasTooManyValues(trimmed)) throw new LineError(line, TOO_MANY_VALUES);
   try {
     const fields: unknown = JSON.parse(trimmed);
-    if (isRecord(fields)) return fields;
+    if (isRecord(fields)) return restoreExactTimes(fields, (name) => memberSource(trimmed, name));
   } catch {
     // The error below covers invalid JSON too.
   }

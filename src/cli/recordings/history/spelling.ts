@@ -67,6 +67,25 @@ export function markTransaction(fields: Fields, pending: Set<unknown>): void {
   if (isInvocation) pending.add(process);
 }
 
+/**
+ * Replaces each time that the parser has rounded, such as nanoseconds since 1970, with a bigint. `sourceOf` returns the text
+ * of a field's value.
+ */
+export function restoreExactTimes(fields: Fields, sourceOf: (name: string) => string | null): Fields {
+  for (const name in fields) {
+    const value = fields[name];
+    if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) continue;
+    if (nameOf(name) !== 'time' && !OTHER_TIME_FIELDS.includes(name)) continue;
+    const source = sourceOf(name) ?? '';
+    if (Number.isFinite(value) && /^-?\d+$/.test(source)) fields[name] = BigInt(source);
+  }
+  return fields;
+}
+
+export function isTime(value: unknown): value is number | bigint {
+  return typeof value === 'number' || typeof value === 'bigint';
+}
+
 /** An ignored field of operations without `key`, which may hold their key. */
 export interface KeyCandidate {
   name: string;
@@ -135,14 +154,16 @@ export function adoptTimes(entries: readonly Entry[]): { text: string; isDoubt: 
   const present = OTHER_TIME_FIELDS.filter((name) => operations.some(({ fields }) => name in fields));
   const [name] = present;
   if (name === undefined) return null;
-  if (present.length > 1 || operations.some(({ fields }) => typeof fields[name] !== 'number'))
+  if (present.length > 1 || operations.some(({ fields }) => !isTime(fields[name])))
     return ignored('no line has "time"', present, `. To sort by "${name}", write it as a number in "time"`);
-  for (const { fields } of entries) if (typeof fields[name] === 'number') fields.time = fields[name];
+  for (const { fields } of entries) if (isTime(fields[name])) fields.time = fields[name];
   return { text: `no line has "time", so the operations are sorted by "${name}"`, isDoubt: false };
 }
 
 /** Compares numbers, also in strings, by value, and other strings, such as ISO dates, as text. */
 function isAscending(values: readonly unknown[]): boolean {
-  const times = values.map((value) => (Number.isNaN(Number(value)) ? String(value) : Number(value)));
+  const times = values.map((value) =>
+    isTime(value) ? value : Number.isNaN(Number(value)) ? String(value) : Number(value),
+  );
   return times.every((time, index) => time >= (times[index - 1] ?? time));
 }

@@ -282,3 +282,49 @@ describe('a history that is only partly understood', () => {
     expect(checked.reason ?? '').toContain(reason);
   });
 });
+
+describe('equal and nearly equal times', () => {
+  const NANOSECONDS = 1_799_555_311_000_000_000n;
+  /** Process 1 reads nothing from `readAt` on, although the write of process 0 ends at 5. Its lines come first. */
+  const linesOf = (readAt: number) =>
+    [
+      [1, 'invoke', 'read', null, readAt],
+      [1, 'ok', 'read', null, 9],
+      [0, 'invoke', 'write', 1, 1],
+      [0, 'ok', 'write', 1, 5],
+    ].map(([process, type, f, value, time]) => ({
+      process,
+      type,
+      f,
+      value,
+      time: NANOSECONDS + BigInt(time),
+    }));
+  const asJson = (name: string) => (lines) =>
+    lines.map(({ time, ...rest }) => JSON.stringify(rest).replace(/}$/, `,"${name}":${time}}`));
+  const asEdn = (suffix: string) => (lines) =>
+    lines.map(
+      ({ process, type, f, value, time }) =>
+        `{:process ${process} :type :${type} :f :${f} :value ${value ?? 'nil'} :time ${time}${suffix}}`,
+    );
+
+  test.each([
+    ['JSON', asJson('time')],
+    ['JSON with "ts"', asJson('ts')],
+    ['a JSON array', (lines) => [`[${asJson('time')(lines).join(',\n')}]`]],
+    ['EDN', asEdn('')],
+    ['EDN with big integers', asEdn('N')],
+  ])('nanoseconds since 1970 are exact in %s', async (_, write) => {
+    const late = await check(write(linesOf(6)).join('\n'), { nilReads: 'missing' });
+    expect(late.result).toBe('violation');
+    const page = [...checkedTape(late.rows, late, 'history')].slice(1).map((row) => JSON.parse(row).process);
+    expect(page).toEqual([0, 0, 1, 1]);
+    expect((await check(write(linesOf(4)).join('\n'))).result).toBe('ok');
+  });
+
+  test('a recording keeps the order of its lines', async () => {
+    const lines = [...op('write', 1), ...op('read', null, null, { process: 1 })];
+    const recording = json({ tape: 1, nodes: [] }, ...lines.map((line) => ({ ...line, t: 5 })));
+    expect((await check(recording)).result).toBe('violation');
+    expect((await check(json(...lines.map((line) => ({ ...line, time: 5 }))))).result).toBe('undecided');
+  });
+});
