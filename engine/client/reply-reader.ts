@@ -1,6 +1,5 @@
 // Splits the bytes that a node sends into replies. A reply is one line, and may announce further lines that belong to it.
 import { type OkReply, parseReply, type Reply } from '../protocol/json-lines/client.ts';
-import { refusedLocally } from './client-error.ts';
 
 const NEWLINE = 0x0a;
 const REPLY_BYTES_MAX = 256 * 1024 * 1024;
@@ -79,9 +78,6 @@ export class ReplyReader {
 
 /** Returns the page of a reply to a request with `lines`. */
 export function linesPageOf({ lines, fields, cursor }: OkReply): LinesPage {
-  if (lines !== undefined) return { lines, keys: Number(fields.lines), cursor };
-  throw refusedLocally(
-    'UNKNOWN_COMMAND',
-    'the node runs an earlier release; upgrade it, or use the executable of its release',
-  );
+  if (lines === undefined) throw new TypeError('the reply lacks the requested lines');
+  return { lines, keys: Number(fields.lines), cursor };
 }

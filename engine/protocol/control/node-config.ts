@@ -1,7 +1,7 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import * as z from 'zod';
 import { DEFAULT_TIMING, GRACE_PERIOD_MS, TIMING_BOUNDS_MS } from './election-timing.ts';
-import { linkFault } from './fault-schemas.ts';
+import { diskFault, linkFault } from './fault-schemas.ts';
 import {
   ADDRESS_FORMAT,
   addressParts,
@@ -128,6 +128,8 @@ const settingsSchema = z.strictObject({
   statusIntervalMs: count(0, 60_000).default(100),
   /** Injected link faults that apply from the node's first message on. */
   linkFaults: z.array(linkFault).optional(),
+  /** Injected disk faults with which the node starts. */
+  diskFaults: z.array(diskFault).optional(),
   /** Whether the requests of clients other than the app go to the parent process. A node without a parent ignores it. */
   reportRequests: z.boolean().optional(),
   /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
@@ -147,8 +149,6 @@ const settingsSchema = z.strictObject({
    * eight times as many plus one snapshot interval while a follower catches up.
    */
   snapshotTrailingBytes: count(0, 4096 * MIB).default(32 * MIB),
-  /** Accepted and ignored: `snapshotTrailingBytes` replaces it. */
-  snapshotTrailingEntries: count(0, 100_000_000).optional(),
   /** Clients must give it before their first request. The same on every node. */
   password: z.string().min(1).max(512).optional(),
   /** Nodes prove to each other that they know it. The same on every node. */

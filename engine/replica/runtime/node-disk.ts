@@ -40,6 +40,8 @@ export interface NodeDiskOptions {
   segmentBytes: number;
   /** See FileLogOptions. */
   syncsEachEntry?: boolean | undefined;
+  /** The injected faults with which the node starts. */
+  faults?: readonly DiskFault[] | undefined;
   /** Is filled from the newest snapshot that is not damaged. */
   keyspace: Keyspace;
   /** The log has failed and cannot be used any more. Nothing after the failure was acknowledged. */
@@ -51,10 +53,12 @@ export interface NodeDiskOptions {
 }
 
 export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOptions): Promise<NodeDisk> {
-  const { folder, wasMember, segmentBytes, keyspace, onFatal, onFaultsChanged } = options;
+  const { folder, wasMember, segmentBytes, keyspace, onFatal, onFaultsChanged, faults = [] } = options;
   const { clock, markers } = platform;
   const directory = platform.openDirectory();
   const fs = createFaultyFileSystem(directory.fs, { clock, onFaultsChanged });
+  // A delay begins after recovery, because a starting node cannot receive the request that removes it.
+  fs.setFaults(faults.filter(({ effect }) => effect.kind !== 'delay'));
   const skipped = new SkippedSyncs(fs);
   const startedAt = clock.now();
   let snapshotMs = 0;
@@ -76,6 +80,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     },
     reset: () => keyspace.reset(),
   });
+  fs.setFaults(faults);
   const loadTimes = { snapshotMs, logMs: clock.now() - startedAt - snapshotMs };
   const stopWatch = directory.watchOpenFiles(options.onFileLost);
   const writeFence = createMarkerWriter(fs, folder, 'diverged-from');

@@ -87,6 +87,7 @@ export async function runNode(config: NodeConfig, parts: NodeParts): Promise<Run
     wasMember: config.wasMember,
     segmentBytes: config.logSegmentBytes,
     syncsEachEntry: host.syncsEachEntry,
+    faults: config.diskFaults,
     keyspace,
     onFatal: (error) => node?.diskFailed(error),
     onFileLost: (file) => node?.fileLost(file),
@@ -240,7 +241,7 @@ export class RunningNode {
       isFormerMember: (id) => this.#raft.isFormerMember(id),
       removalNotices: this.#createRemovalNotices(),
     });
-    const { linkFaults: links = [] } = this.config;
+    const { diskFaults: disk = [], linkFaults: links = [] } = this.config;
     peers.setLinkFaults(links);
     try {
       const clients = await this.#platform.listenForClients(replica.clients);
@@ -250,7 +251,7 @@ export class RunningNode {
       throw error;
     }
     replica.start(peers, { client: this.clientAddress, peer: this.peerAddress });
-    replica.faultsChanged({ ...replica.faults, links });
+    replica.faultsChanged({ disk, links });
   }
 
   #createRemovalNotices(): RemovalNotices {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,14 +45,11 @@ function reportsMissing(node: CliProcess, pattern: RegExp) {
   return eventually(`the node prints ${pattern}`, () => pattern.test(node.stderr));
 }
 
-test('a single node forms a cluster, and warns about snapshotTrailingEntries', async () => {
-  const { root, serve, run } = await layout(1);
-  const file = join(root, 'n1.json');
-  await writeFile(file, '{"snapshotTrailingEntries":500}');
-  const node = await serve(1, '--config', file);
+test('a single node forms a cluster', async () => {
+  const { serve, run } = await layout(1);
+  const node = await serve(1);
   expect(await node.firstJson()).toMatchObject({ id: 1 });
   expect(await run('set', 'k', 'v')).toMatchObject({ code: 0 });
-  expect(node.stderr).toMatch(/snapshotTrailingEntries is ignored.*snapshotTrailingBytes/);
 });
 
 test('a majority waits for the last peer, and then all three nodes form the cluster', async () => {
