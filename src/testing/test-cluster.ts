@@ -124,7 +124,7 @@ export interface TestCluster {
   releaseRequests(options?: Pick<ClientFaultOptions, 'client'>): Promise<number>;
   /** Pauses the node's process. Its connections stay open, but it does not respond. */
   pause<T extends AnyTarget = Target>(node?: T): Promise<Affected<T>>;
-  /** Starts the node. A node that is running is stopped gracefully first. */
+  /** Starts the node. A node that is running is stopped gracefully first. Link faults and a full or slow disk remain. */
   restart<T extends AnyTarget = Target>(node?: T): Promise<Affected<T>>;
   /** Partitions the node from the other nodes. Clients can still reach it. */
   cutOff<T extends AnyTarget = Target>(node?: T): Promise<Affected<T>>;

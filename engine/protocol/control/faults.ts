@@ -214,20 +214,20 @@ export interface DiskFaultEntry {
 /** The predefined disk faults, used by the console, the menus and the test cluster. */
 export const NAMED_DISK_FAULTS = {
   'next-sync-fails': {
-    ...{ label: 'Next fsync fails', hint: 'EIO, once' },
+    ...{ label: 'Next fsync fails', hint: 'EIO once, before a restart' },
     featured: { label: 'Failing fsync', description: 'The node exits rather than acknowledge a lost write.' },
     fault: { operations: ['sync'], effect: { kind: 'error', code: 'EIO' }, countMax: 1 },
   },
   'sync-fails': {
-    ...{ label: 'Every fsync fails', hint: 'EIO' },
+    ...{ label: 'Every fsync fails', hint: 'EIO, ends at restart' },
     fault: { operations: ['sync'], effect: { kind: 'error', code: 'EIO' } },
   },
   'sync-hangs': {
-    ...{ label: 'fsync hangs', hint: 'until removed' },
+    ...{ label: 'fsync hangs', hint: 'ends at restart' },
     fault: { operations: ['sync'], effect: { kind: 'hang' } },
   },
   'sync-lies': {
-    ...{ label: 'fsync succeeds without writing', hint: 'until removed' },
+    ...{ label: 'fsync succeeds without writing', hint: 'ends at restart' },
     fault: { operations: ['sync'], effect: { kind: 'lyingSync' } },
   },
   'sync-delay': {
@@ -243,20 +243,20 @@ export const NAMED_DISK_FAULTS = {
     fault: { operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } },
   },
   'write-fails': {
-    ...{ label: 'Every write fails', hint: 'EIO' },
+    ...{ label: 'Every write fails', hint: 'EIO, ends at restart' },
     fault: { operations: ['write'], effect: { kind: 'error', code: 'EIO' } },
   },
   'torn-write': {
-    ...{ label: 'Tear the next write', hint: 'once' },
+    ...{ label: 'Tear the next write', hint: 'once, before a restart' },
     fault: { operations: ['write'], effect: { kind: 'shortWrite' }, countMax: 1 },
   },
   'bit-flip': {
-    ...{ label: 'Flip a bit in the next write', hint: 'once' },
+    ...{ label: 'Flip a bit in the next write', hint: 'once, before a restart' },
     fault: { operations: ['write'], effect: { kind: 'bitFlip' }, countMax: 1 },
   },
   'snapshot-fails': {
     label: 'Every snapshot fails',
-    hint: 'EIO',
+    hint: 'EIO, ends at restart',
     fault: { operations: ['write'], effect: { kind: 'error', code: 'EIO' }, pathContains: NEW_SNAPSHOT },
   },
 } as const satisfies Record<string, DiskFaultEntry>;

@@ -3,7 +3,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { DiskPlace } from './disk-page.ts';
 import type { ElectionTiming } from './election-timing.ts';
-import type { LinkFault } from './faults.ts';
+import type { DiskFault, LinkFault } from './faults.ts';
 import type { KillPointReport } from './kill-point.ts';
 
 /**
@@ -63,6 +63,8 @@ export interface ProcessView {
   damage?: NodeDamage;
   /** The link faults that outlast the process, at the time of this report. A running node reports later changes itself. */
   links?: readonly LinkFault[];
+  /** The same for a full or slow disk. */
+  diskFaults?: readonly DiskFault[];
   /** Set while a running node of the app has stopped reporting: the Unix time in milliseconds of its last report. */
   silentSince?: number;
   /** The command that could not delete all of the node's data. The node cannot start until that command succeeds. */

@@ -296,7 +296,8 @@ function changeNode(draft: Draft, nodeId: NodeId, change: (node: NodeView) => No
 }
 
 function nodeOf(process: ProcessView): NodeView {
-  return { process, status: null, lastWords: null, disk: [], links: process.links ?? [], recovery: [] };
+  const { diskFaults: disk = [], links = [] } = process;
+  return { process, status: null, lastWords: null, disk, links, recovery: [] };
 }
 
 function isAlive(process: ProcessView): boolean {

@@ -54,9 +54,9 @@ function accountAfter(faults: Account, item: FeedItem): Account {
   if (nodeId === null) return faults;
   if (item.source === 'node')
     return item.event.type === 'faultsChanged' ? withReport(faults, item, item.event.faults) : faults;
-  // Only the link faults that the app applies again at the next start outlast a process.
+  // Only the faults that the app applies again at the next start outlast a process.
   if (item.source === 'process' && ['crashed', 'stopped', 'starting'].includes(item.process.state))
-    return withReport(faults, item, { disk: [], links: item.process.links ?? [] });
+    return withReport(faults, item, { disk: item.process.diskFaults ?? [], links: item.process.links ?? [] });
   return item.source === 'userAction' && item.hasLeft
     ? withEnds(faults, at, (part) => involves(part, nodeId))
     : faults;

@@ -6,7 +6,9 @@ import type { ProcessView } from '../../../engine/protocol/control/process-view.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Action, ActionRequest, PlacedLink } from '../../analysis/model/action.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
+import type { FaultLifetime } from '../../shared/console/fault-lifetime.ts';
 import { type ActionLog, onEach } from './action-log.ts';
+import type { LastingFaults } from './lasting-faults.ts';
 import {
   atOtherEnd,
   canApplyFault,
@@ -16,7 +18,6 @@ import {
   mustHaveOwnEnd,
   sidesOf,
 } from './link-faults.ts';
-import type { NetworkFaults } from './network-faults.ts';
 import { paced, type Timing, withoutPace, withPace } from './timing.ts';
 
 export interface FaultListener extends Pick<ManagedNodeListener, 'onRemark'> {
@@ -30,7 +31,7 @@ interface Members {
   readonly nodeIds: readonly NodeId[];
   readonly outsiders: readonly NodeId[];
   readonly timing: Timing;
-  readonly network: NetworkFaults;
+  readonly lasting: LastingFaults;
   readonly actions: ActionLog;
   readonly isSandbox: boolean;
   processes(): ProcessView[];
@@ -46,8 +47,8 @@ interface Change {
   removes?: FaultFilter;
   /** Selects the link faults that pass to the action. */
   takesOver?: FaultFilter;
-  /** The new link faults end with the process, because the stored lines of lessons depend on that. */
-  isStored?: boolean;
+  /** The lifetime of the new faults. In a sandbox, all end with the process, because stored links depend on that. */
+  lifetime?: FaultLifetime | undefined;
 }
 
 export class FaultInjection {
@@ -111,7 +112,11 @@ export class FaultInjection {
   }
 
   /** Replaces an active fault with the same ID. */
-  async applyDisk(targets: NodeId | readonly NodeId[], asked: DiskFault): Promise<void> {
+  async applyDisk(
+    targets: NodeId | readonly NodeId[],
+    asked: DiskFault,
+    lifetime?: FaultLifetime,
+  ): Promise<void> {
     const nodeIds = [targets].flat();
     const nodes = nodeIds.map(this.#node);
     for (const node of nodes) node.mustAnswer();
@@ -120,7 +125,7 @@ export class FaultInjection {
       onEach(nodes, (node) => {
         const fault = { ...asked, actionId };
         const isOnlyFault = node.faults.disk.every(({ id }) => id === fault.id);
-        return this.#change(node, { disk: [fault] }, actionId).catch((error: unknown) => {
+        return this.#change(node, { disk: [fault], lifetime }, actionId).catch((error: unknown) => {
           // A node's only fault can end the process before its reply is delivered.
           if (!isOnlyFault || !node.diskFailure?.isInjected) throw error;
         });
@@ -129,7 +134,7 @@ export class FaultInjection {
   }
 
   /** Replaces active faults with the same IDs. In a slowed cluster, a delay is slowed too. */
-  async applyLinks(asked: readonly PlacedLink[], isStored = false): Promise<void> {
+  async applyLinks(asked: readonly PlacedLink[], lifetime?: FaultLifetime): Promise<void> {
     const own = asked.map(({ nodeId, fault }) => this.#atOwnEnd(nodeId, fault));
     const { timing } = this.#members;
     const links = own.map(({ nodeId, fault }) => ({
@@ -137,13 +142,13 @@ export class FaultInjection {
       fault: { ...fault, effect: paced(fault.effect, timing) },
     }));
     const nodeIds = [...new Set(links.map(({ nodeId }) => nodeId))];
-    await this.#setLinks({ kind: 'link', nodeIds, links }, links, { isStored });
+    await this.#setLinks({ kind: 'link', nodeIds, links }, links, { lifetime });
   }
 
   /** Cuts every link between nodes of different groups, and removes the faults that `removes` selects. */
   async partition(
     groups: readonly (readonly NodeId[])[],
-    options: Pick<Change, 'isStored' | 'removes'> = {},
+    options: Pick<Change, 'lifetime' | 'removes'> = {},
   ): Promise<void> {
     for (const nodeId of groups.flat()) this.mustBeKnown(nodeId);
     const { nodeIds, outsiders } = this.#members;
@@ -159,7 +164,7 @@ export class FaultInjection {
   async #setLinks(
     request: ActionRequest,
     links: readonly PlacedLink[],
-    { isStored = false, removes = () => false }: Pick<Change, 'isStored' | 'removes'>,
+    { lifetime, removes = () => false }: Pick<Change, 'lifetime' | 'removes'>,
   ): Promise<void> {
     for (const { nodeId, fault } of links) {
       if (fault.peer === nodeId) throw new Error('A link fault needs two different nodes.');
@@ -185,7 +190,7 @@ export class FaultInjection {
         const own = links.flatMap(({ nodeId, fault }) =>
           nodeId === node.nodeId ? { ...fault, actionId } : [],
         );
-        return this.#change(node, { links: own, removes, takesOver, isStored }, actionId);
+        return this.#change(node, { links: own, removes, takesOver, lifetime }, actionId);
       };
       return onEach(nodes, change);
     });
@@ -206,8 +211,9 @@ export class FaultInjection {
     const nodeIds = [targets].flat();
     const removes: FaultFilter = (_, fault) => scope === 'all' || !('peer' in fault);
     for (const node of nodeIds.map(this.#node)) {
-      // A node that is down can still have the link faults with which it will start.
-      if (scope === 'all' && (node.alive || node.faults.links.length === 0)) node.mustAnswer();
+      // A node that is down can still have the faults with which it will start.
+      if (scope === 'all' && (node.alive || this.#faultsOf(node.nodeId, removes).length === 0))
+        node.mustAnswer();
     }
     await this.#clear({ kind: 'clear', nodeIds, scope }, removes);
   }
@@ -252,26 +258,27 @@ export class FaultInjection {
 
   /** Sends the node's new faults and updates its lasting ones before it returns. */
   async #change(node: ManagedNode, change: Change, actionId: number): Promise<void> {
-    const { disk = [], links = [], removes = () => false, takesOver = () => false, isStored } = change;
-    const { network, isSandbox } = this.#members;
+    const { disk = [], links = [], removes = () => false, takesOver = () => false, lifetime } = change;
+    const { lasting, isSandbox } = this.#members;
     const { nodeId, alive, faults: before } = node;
     if (alive) node.mustAnswer();
     const removed = this.#faultsOf(nodeId, removes);
-    const stays = (old: DiskFault | LinkFault, added: readonly { id: string }[]): boolean =>
-      !removed.includes(old) && !added.some(({ id }) => id === old.id);
+    const stays = (old: DiskFault | LinkFault, replacements: readonly { id: string }[]): boolean =>
+      !removed.includes(old) && !replacements.some(({ id }) => id === old.id);
     const kept = before.links
       .filter((old) => stays(old, links))
       .map((old) => (takesOver(nodeId, old) ? { ...old, actionId } : old));
-    network.remove(nodeId, (old) => removes(nodeId, old) || links.some(({ id }) => id === old.id));
-    network.reassign(nodeId, (old) => takesOver(nodeId, old), actionId);
+    const added = [...disk, ...links];
+    lasting.remove(nodeId, (old) => removes(nodeId, old) || added.some(({ id }) => id === old.id));
+    lasting.reassign(nodeId, (old) => takesOver(nodeId, old), actionId);
     if (!alive) return;
-    if (!isStored && !isSandbox) for (const fault of links) network.add(nodeId, fault);
+    if (!isSandbox) for (const fault of added) lasting.add(nodeId, fault, lifetime);
     const faults = {
       disk: [...before.disk.filter((old) => stays(old, disk)), ...disk],
       links: [...kept, ...links],
     };
     await node.setFaults(faults).catch((error: unknown) => {
-      network.remove(nodeId, (fault) => links.includes(fault));
+      lasting.remove(nodeId, (fault) => added.includes(fault));
       throw error;
     });
   }
@@ -288,13 +295,13 @@ export class FaultInjection {
 
   /** Places a new unmanaged member on the largest side of a partition. The managed nodes apply the cuts. */
   async placeUnmanaged(peer: NodeId): Promise<void> {
-    const { network, nodeIds, outsiders } = this.#members;
-    const others = network.outsideLargestSide([...nodeIds, ...outsiders.filter((id) => id !== peer)]);
+    const { lasting, nodeIds, outsiders } = this.#members;
+    const others = lasting.outsideLargestSide([...nodeIds, ...outsiders.filter((id) => id !== peer)]);
     for (const nodeId of others.filter((id) => nodeIds.includes(id))) {
-      const cut = { ...cutLink(peer), actionId: network.cutBy(nodeId) };
+      const cut = { ...cutLink(peer), actionId: lasting.cutBy(nodeId) };
       const applied = this.#change(this.#node(nodeId), { links: [{ ...cut }] }, cut.actionId);
       // A node that is down or cannot reply receives the cut at its launch.
-      network.add(nodeId, cut);
+      lasting.add(nodeId, cut);
       await applied.catch(() => undefined);
     }
   }

@@ -113,7 +113,7 @@ export class MemberChanges {
         await this.#change(work, call, (role) => role === null);
       }
       if (!isOwn) {
-        await this.#options.supervisor.network.leave(nodeId);
+        await this.#options.supervisor.lasting.leave(nodeId);
         return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
       }
       this.#enter(work, 'stopping', `n${nodeId} is no longer a member`);

@@ -25,11 +25,11 @@ import { ClientFaults } from './client-faults.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
-import { FaultInjection, type FaultListener } from './fault-injection.ts';
+import { type FaultFilter, FaultInjection, type FaultListener } from './fault-injection.ts';
 import { healCluster } from './heal-cluster.ts';
 import { healNode } from './heal-node.ts';
 import { KillPoints } from './kill-points.ts';
-import { NetworkFaults } from './network-faults.ts';
+import { LastingFaults } from './lasting-faults.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
 import { isUsualTiming, type Timing, USUAL_TIMING, withoutPace, withTiming } from './timing.ts';
@@ -61,7 +61,7 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges((nodeId) => this.#cluster.reportFailedCommand(nodeId));
-  readonly network: NetworkFaults = new NetworkFaults(
+  readonly lasting: LastingFaults = new LastingFaults(
     (nodeId) => this.#reportHealed(this.#node(nodeId)),
     (nodeId, faultId) => this.faults.remove(nodeId, faultId),
   );
@@ -106,7 +106,7 @@ export class Supervisor {
       this.#report(process);
       this.killPoints.processChanged(process);
       this.clientFaults.processChanged(process);
-      void this.network.endObsolete(process.nodeId);
+      void this.lasting.endObsolete(process.nodeId);
       if (process.state !== 'crashed') return;
       if (process.exit?.code === ExitCode.powerCut || node?.isLosingPower)
         this.#damage.powerCut(process.nodeId, process.exit?.powerCut ?? null);
@@ -119,7 +119,7 @@ export class Supervisor {
       ...options,
       settings,
       electsEarly: () => isUsualTiming(this.#timing) && !this.stepper.isOn && !this.keepsFirstTimeout(),
-      lastingLinks: (nodeId) => this.network.of(nodeId),
+      lastingFaults: (nodeId) => this.lasting.of(nodeId),
       listener: {
         ...options.listener,
         onProcess,
@@ -185,7 +185,7 @@ export class Supervisor {
   async addNode(ports: NodePorts): Promise<void> {
     if (this.nodeIds.includes(ports.nodeId)) throw new Error(`n${ports.nodeId} already exists.`);
     this.mustNotReset();
-    this.network.join(ports.nodeId, [...this.nodeIds, ...this.outsiders]);
+    this.lasting.join(ports.nodeId, [...this.nodeIds, ...this.outsiders]);
     const node = this.#cluster.join(ports);
     this.#options.listener.onProcess(this.#withFaults(node.view));
     await this.#start(node);
@@ -204,7 +204,7 @@ export class Supervisor {
       mustGoOn();
       const place = this.#options.folder.retire(nodeId, fate);
       this.#forget(node);
-      await this.network.leave(nodeId);
+      await this.lasting.leave(nodeId);
       return place;
     });
   }
@@ -356,6 +356,7 @@ export class Supervisor {
     const { pace, timeouts, election } = timing;
     const request = { kind: 'timing', nodeIds: this.nodeIds, pace, timeouts, election } as const;
     return this.#startAnew(request, TIMING_RESTART, async () => {
+      for (const nodeId of this.nodeIds) this.lasting.changePace(nodeId, pace / this.#timing.pace);
       this.#timing = timing;
     });
   }
@@ -367,12 +368,14 @@ export class Supervisor {
   ): Promise<Result> {
     this.mustNotReset();
     if (purpose !== RESET_RESTART) for (const node of this.#nodes) this.#cluster.requireStartable(node);
+    const isEnded: FaultFilter = (nodeId, fault) =>
+      purpose !== TIMING_RESTART || !this.lasting.outlastsTiming(nodeId, fault);
     this.isResetting = true;
     try {
-      return await this.actions.run({ ...request, ends: this.faults.actionsOf(() => true) }, async () => {
+      return await this.actions.run({ ...request, ends: this.faults.actionsOf(isEnded) }, async () => {
         this.#changes.end();
         await this.#cluster.kill(purpose);
-        for (const nodeId of this.nodeIds) this.network.remove(nodeId);
+        for (const nodeId of this.nodeIds) this.lasting.remove(nodeId, (fault) => isEnded(nodeId, fault));
         // Nodes whose data is untouched also start if `prepare` fails, unless `stopAll` has canceled the restart.
         return prepare().finally(() => this.isResetting && this.startAll());
       });
@@ -419,7 +422,7 @@ export class Supervisor {
   }
 
   #forget(node: ManagedNode): void {
-    this.network.remove(node.nodeId);
+    this.lasting.remove(node.nodeId);
     this.#cluster.forget(node);
     this.#damage.clear(node.nodeId);
     this.#options.listener.onGone(node.nodeId);
@@ -462,11 +465,10 @@ export class Supervisor {
 
   #withFaults(process: ProcessView): ProcessView {
     const damage = this.#damage.of(process.nodeId);
-    const links = this.network.of(process.nodeId);
-    return { ...process, ...(damage && { damage }), ...(links.length > 0 && { links }) };
+    return { ...process, ...(damage && { damage }), ...this.lasting.reportOf(process.nodeId) };
   }
 
-  /** Reports a change of the link faults for a node that is down, and so cannot report it. */
+  /** Reports a change of the faults for a node that is down, and so cannot report it. */
   #reportHealed({ alive, nodeId, faults, view }: ManagedNode): void {
     if (alive) return;
     const event = { type: 'faultsChanged', faults } as const;

@@ -84,7 +84,7 @@ export function withPace(
 }
 
 /** Multiplies the delays of a link fault by the pace. Otherwise they would not be noticed in a slow cluster. */
-export function paced(effect: LinkEffect, { pace }: Timing): LinkEffect {
+export function paced(effect: LinkEffect, { pace }: Pick<Timing, 'pace'>): LinkEffect {
   if (effect.kind !== 'delay') return effect;
   const longer = (ms: number) => Math.min(DELAY_MS_MAX, ms * pace);
   return { ...effect, delayMs: longer(effect.delayMs), jitterMs: longer(effect.jitterMs) };

@@ -210,10 +210,10 @@ export class ClusterCommands {
     const { supervisor } = this.#options;
     const hasTemporaryLinks = (): boolean =>
       supervisor.nodeIds.includes(nodeId) &&
-      supervisor.faultsOf(nodeId).links.length > supervisor.network.of(nodeId).length;
+      supervisor.faultsOf(nodeId).links.length > supervisor.lasting.of(nodeId).links.length;
     const hadTemporaryLinks = hasTemporaryLinks();
     const lines = await run(nodeId);
-    const text = `This removed the link faults on n${nodeId}: in a lesson or sandbox, they end with its process`;
+    const text = `This removed the link faults on n${nodeId}: in this lesson or sandbox, they end with its process`;
     return hadTemporaryLinks && !hasTemporaryLinks() ? [...lines, { tone: 'note', text }] : lines;
   }
 

@@ -12,6 +12,7 @@ import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { clientOf } from '../../shared/console/client-name.ts';
 import type { ConsoleCommand, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
+import type { FaultLifetime } from '../../shared/console/fault-lifetime.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import { findTarget, type NodeTarget } from '../../shared/console/node-target.ts';
@@ -80,13 +81,16 @@ export class PanelConsole {
     this.#options = options;
   }
 
-  /** Parses and performs a line of a lesson. With `until`, a named client waits for its reply until the signal aborts. */
-  execute(line: string, until?: AbortSignal): Promise<ConsoleReply> {
+  /**
+   * Parses and performs a line of a lesson. With `until`, a named client waits for its reply until the signal aborts.
+   * `lifetime` applies to the faults that the line injects.
+   */
+  execute(line: string, until?: AbortSignal, lifetime?: FaultLifetime): Promise<ConsoleReply> {
     return performLine(parseConsoleLine(line), async (command) => {
       const needless = needlessStart(command, this.#options.view());
       if (needless !== null) return needless;
-      const isLinkFault = command.type === 'partition' || command.type === 'link';
-      const stored = isLinkFault ? { ...command, isStored: true as const } : command;
+      const isFault = command.type === 'partition' || command.type === 'link' || command.type === 'fault';
+      const stored = isFault ? { ...command, lifetime } : command;
       // Only drafts read `shownKeys`, and "quorumlab lesson --json" prints the whole reply.
       const { shownKeys: _shownKeys, ...reply } = await this.perform(stored, line, until);
       return reply;

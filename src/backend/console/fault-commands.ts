@@ -29,7 +29,7 @@ export async function performFault(
     case 'partition':
       await supervisor.faults.partition(
         command.groups.map((group) => group.map((target) => nodeOf(view, target))),
-        { isStored: command.isStored === true, removes: linkFilter(command, view) },
+        { lifetime: command.lifetime, removes: linkFilter(command, view) },
       );
       return 'Partitioned. Run "heal" to restore the links';
     case 'healLinks':
@@ -41,7 +41,7 @@ export async function performFault(
       const [from, to] = [nodeOf(view, command.from), nodeOf(view, command.to)];
       const runs = (id: NodeId): boolean => canApplyFault(supervisor.processes(), id);
       const apply = (nodeId: NodeId, fault: LinkFault): Promise<void> =>
-        supervisor.faults.applyLinks([{ nodeId, fault }], command.isStored);
+        supervisor.faults.applyLinks([{ nodeId, fault }], command.lifetime);
       if (runs(from) || !runs(to) || supervisor.outsiders.includes(from))
         await apply(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
       else if (direction === 'both')
@@ -55,7 +55,7 @@ export async function performFault(
       let number = 1;
       while (active.some(({ id }) => id === `custom-${number}`)) number += 1;
       const id = predefinedName(command.fault) ?? `custom-${number}`;
-      await supervisor.faults.applyDisk(nodeIds, { ...command.fault, id });
+      await supervisor.faults.applyDisk(nodeIds, { ...command.fault, id }, command.lifetime);
       return `${id} is active on ${namesOf(nodeIds)}`;
     }
     case 'faultClear':

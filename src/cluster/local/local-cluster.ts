@@ -22,7 +22,7 @@ export interface LocalClusterOptions {
   /** Called when another program has taken one of the `ports` before a node listened there. */
   choosePorts: () => Promise<readonly NodePorts[]>;
   launcher: NodeLauncher;
-  lastingLinks?: ManagedNodeOptions['lastingLinks'];
+  lastingFaults?: ManagedNodeOptions['lastingFaults'];
   detectsSilence?: ManagedNodeOptions['detectsSilence'];
   /** Further settings of a node, such as `statusIntervalMs`. Asked for at each start. */
   settings?: (nodeId: NodeId) => object;
@@ -139,7 +139,7 @@ export class LocalCluster {
       engine: folder.engine,
       logPath: folder.logPath(nodeId),
       launcher,
-      lastingLinks: this.#options.lastingLinks,
+      lastingFaults: this.#options.lastingFaults,
       detectsSilence: this.#options.detectsSilence,
       listener: {
         ...listener,

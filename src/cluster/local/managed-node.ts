@@ -9,7 +9,6 @@ import { type EntriesRead, shiftedLife } from '../../../engine/protocol/control/
 import { NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { KillTrigger } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type {
   CapturedMessage,
@@ -19,6 +18,7 @@ import type {
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { isInjectedError } from '../../analysis/model/exit-cause.ts';
 import { movedTo } from '../../analysis/model/recording-line.ts';
+import { describeClearedFaults } from './cleared-faults.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ProcessEnd } from './node-launcher.ts';
@@ -58,8 +58,8 @@ export interface ManagedNodeOptions {
   engine?: ClusterEngine | undefined;
   logPath: string;
   launcher: NodeLauncher;
-  /** Returns the link faults that outlast the node's process. By default, all faults end with it. */
-  lastingLinks?: ((nodeId: NodeId) => NodeFaults['links']) | undefined;
+  /** Returns the faults that outlast the node's process. By default, all faults end with it. */
+  lastingFaults?: ((nodeId: NodeId) => NodeFaults) | undefined;
   /** Whether to set `silentSince`. The node must report at short intervals of real time. */
   detectsSilence?: boolean | undefined;
   listener: ManagedNodeListener;
@@ -128,7 +128,7 @@ export class ManagedNode {
 
   /** The active faults. A node that is down has those with which it will start. */
   get faults(): NodeFaults {
-    return this.alive ? this.#faults : { disk: [], links: this.#options.lastingLinks?.(this.nodeId) ?? [] };
+    return this.alive ? this.#faults : (this.#options.lastingFaults?.(this.nodeId) ?? NO_FAULTS);
   }
 
   /** The last status of the running process; null before the first. */
@@ -165,14 +165,18 @@ export class ManagedNode {
     this.#ending = false;
     this.diskFailure = null;
     this.#lead = nodeLeadOf(wallClockMs);
-    const { links } = this.faults;
-    this.#faults = { disk: [], links };
+    const { disk, links } = this.faults;
+    this.#faults = { disk, links };
     // Late messages of an earlier process are ignored.
     let current: NodeProcess | null = null;
     const isCurrent = () => current === null || this.#process === current;
     const process = launcher.launch({
       engine,
-      settings: links.length === 0 ? settings : { ...settings, linkFaults: links },
+      settings: {
+        ...settings,
+        ...(disk.length > 0 && { diskFaults: disk }),
+        ...(links.length > 0 && { linkFaults: links }),
+      },
       logPath,
       listener: {
         onSpawned: (pid) => isCurrent() && this.#change(this.#view.state, { pid }),
@@ -407,10 +411,7 @@ export class ManagedNode {
     if (end.code === ExitCode.diskFailed) this.#diskFailed(end.errorTail, wallClockMs());
     this.#process = null;
     this.#status = null;
-    const lastingIds = this.faults.links.map(({ id }) => id);
-    const hadFaults = [...this.#faults.disk, ...this.#faults.links].some(
-      ({ id }) => !id.startsWith(PACE_FAULT) && !lastingIds.includes(id),
-    );
+    const cleared = describeClearedFaults(this.name, this.#faults, this.faults);
     const asked = this.#stopping && end.code === 0;
     // Windows reports a kill as an exit code. That code is 1 when a stopping node kills itself because its disk hangs.
     const killedItself =
@@ -428,11 +429,7 @@ export class ManagedNode {
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
     this.#requests.processExited(reason);
     // With a purpose all nodes end, and perhaps their cluster.
-    if (hadFaults && purpose === undefined)
-      this.#options.listener.onRemark(
-        `The ${lastingIds.length > 0 ? 'disk ' : ''}faults on ${this.name} were cleared when its process exited`,
-        this.nodeId,
-      );
+    if (cleared !== null && purpose === undefined) this.#options.listener.onRemark(cleared, this.nodeId);
   }
 
   /** As by `fg`, which sends SIGCONT to a whole process group. What it said just before its pause may still be on its way. */

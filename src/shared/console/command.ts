@@ -6,22 +6,23 @@ import type {
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { RequestSelection } from '../../analysis/model/client-fault-request.ts';
 import type { DefinedCommand } from './commands.ts';
+import type { FaultLifetime } from './fault-lifetime.ts';
 import type { NodeTarget } from './node-target.ts';
 
 /** A command of step mode or the sandbox. */
 export type SteppingCommand = DefinedCommand<'steps'>;
 
-type LinkFaultType = { type: 'partition' | 'link' };
+type NodeFaultType = { type: 'partition' | 'link' | 'fault' };
 type ClientFaultType = { type: 'clientFault' };
 
 /** `clientName` is set on the outermost command of a line such as `alice: get x`. */
 type Named = { clientName?: string };
 
 export type ConsoleCommand =
-  | Exclude<DefinedCommand, LinkFaultType | ClientFaultType>
+  | Exclude<DefinedCommand, NodeFaultType | ClientFaultType>
   | (Extract<DefinedCommand, ClientFaultType> & Pick<RequestSelection, 'isClientPrivate'>)
-  /** `isStored` marks a line of a lesson, whose link faults end with the process that applies them. */
-  | (Extract<DefinedCommand, LinkFaultType> & { isStored?: true })
+  /** `lifetime` is set on a line of a lesson. */
+  | (Extract<DefinedCommand, NodeFaultType> & { lifetime?: FaultLifetime | undefined })
   /** Several operations are one transaction, or with `isSeparate` one request each. `isStale` marks one `get --stale`. */
   | ({
       type: 'operations';

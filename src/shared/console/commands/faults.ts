@@ -149,7 +149,8 @@ export const FAULT_COMMANDS = [
     ...FAULT,
     name: 'fill',
     arguments: [TARGET],
-    summary: 'Simulate a full disk: every write fails with ENOSPC until the fault is cleared.',
+    summary:
+      'Simulate a full disk: every write fails with ENOSPC until the fault is cleared. Outside a sandbox, a restart does not clear it.',
     examples: ['fill n1', 'fill leader'],
     parse: (help, [node]) => ({
       type: 'fault',

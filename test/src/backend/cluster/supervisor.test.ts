@@ -71,13 +71,13 @@ describe('faults', () => {
     effect: { kind: 'delay' as const, delayMs: 5 },
   });
 
-  it('are set, replaced by id, removed, and end with their process', async () => {
+  it('are set, replaced by id, removed, and end with their process if they have a count', async () => {
     await supervisor.startAll();
     await supervisor.faults.applyDisk(1, slow('a'));
     await supervisor.faults.applyDisk(1, slow('a'));
     await supervisor.faults.remove(1, 'a');
     await expect(supervisor.faults.remove(1, 'a')).rejects.toThrow(/no active fault "a"/);
-    await supervisor.faults.applyDisk(1, slow('b'));
+    await supervisor.faults.applyDisk(1, { ...slow('b'), countMax: 1000 });
     void supervisor.kill(1);
     await waitUntil('n1 is dead', () => view(1).state === 'crashed');
     expect(remarks).toContain('The faults on n1 were cleared when its process exited');
@@ -167,7 +167,7 @@ describe('faults', () => {
       if (state === 'killed') await supervisor.kill(1);
       await supervisor.removeNode(3, 'delete');
       if (state === 'paused') supervisor.resume(1);
-      await waitUntil('one cut has ended', () => supervisor.network.of(1).length === 1);
+      await waitUntil('one cut has ended', () => supervisor.lasting.of(1).links.length === 1);
       expect(supervisor.faultsOf(1).links.map(({ peer }) => peer)).toEqual([2]);
     },
   );

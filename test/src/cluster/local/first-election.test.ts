@@ -58,11 +58,13 @@ test('a start of only some nodes does not skip the timeout', async () => {
 
 test.each([1, 2, 3])('n%i does not campaign if it is behind, wiped or partitioned', async (nodeId) => {
   let cutId = 0;
-  const lastingLinks = (id) =>
-    [1, 2, 3]
+  const lastingFaults = (id) => ({
+    disk: [],
+    links: [1, 2, 3]
       .filter((peer) => peer !== id && id === cutId)
-      .map((peer) => ({ id: `cut-${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }));
-  const { cluster, during } = createCluster({ lastingLinks });
+      .map((peer) => ({ id: `cut-${peer}`, peer, direction: 'both', effect: { kind: 'cut' } })),
+  });
+  const { cluster, during } = createCluster({ lastingFaults });
   const restartWith = async (prepare) => {
     await during(cluster.kill());
     await prepare();
