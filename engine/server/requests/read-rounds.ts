@@ -60,7 +60,6 @@ export class ReadRounds {
   /** Those whose entry is applied. */
   serveConfirmed(): void {
     const { lastApplied } = this.#options.raft;
-    this.#server.entriesApplied();
     for (const batch of this.#waiting) {
       if (batch.done) continue;
       if (batch.index === 0 || batch.index > lastApplied) break;

@@ -322,6 +322,7 @@ export class RequestQueue {
         counters.entriesAppliedTotal++;
       }
     }
+    this.reads.entriesApplied();
     this.#rounds.serveConfirmed();
     // Less is uncommitted now, so waiting writes may be proposed. [L7]
     if (this.#pending.length > 0) this.#options.wake();
