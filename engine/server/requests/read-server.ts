@@ -104,6 +104,8 @@ export class ReadServer {
   turnBegins(): void {
     this.#spentMs = 0;
     this.#replyBytes = 0;
+    // A snapshot from the leader can replace the entries that remained to be applied.
+    this.entriesApplied();
     for (const client of this.#postponed.keys()) this.hasRoom(client);
   }
 

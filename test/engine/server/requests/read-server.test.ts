@@ -6,9 +6,9 @@ import { ReadServer } from '../../../../engine/server/requests/read-server.ts';
 
 const MIB = 1024 * 1024;
 
-function openReads(now = () => 0): ReadServer {
+function openReads(now = () => 0, raft = { hasDiverged: false }): ReadServer {
   return new ReadServer({
-    raft: { hasDiverged: false },
+    raft,
     ...{ keyspace: new Keyspace(), counters: new ClientCounters(), wake: () => {}, now },
     replyBytesPerTurnMax: 5 * MIB,
   });
@@ -67,4 +67,17 @@ test('[R8] when a write of a client is lost, its reads that wait for it to take 
   hasRoom = true;
   reads.turnBegins();
   expect(failures).toEqual(['7 readLost']);
+});
+
+test('a read that waits for the start index is served after a snapshot has passed that index', () => {
+  const raft = { hasDiverged: false, commitIndex: 5, lastApplied: 2 };
+  const reads = openReads(() => 0, raft);
+  const replies: string[] = [];
+  const client = { hasRoomFor: () => true, reply: (_slot: number, reply: string) => replies.push(reply) };
+  reads.serve(client, 0, () => 'served', null);
+  reads.turnBegins();
+  expect(replies).toEqual([]);
+  raft.lastApplied = 9;
+  reads.turnBegins();
+  expect(replies).toEqual(['served']);
 });
