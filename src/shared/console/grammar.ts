@@ -27,6 +27,7 @@ import { unknownCommand } from './unknown-command.ts';
 
 const WATCH_ID_MAX = 2 ** 32 - 1;
 const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
+export const TOO_MANY_WORDS = `The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`;
 const INVALID_CLIENT_NAME =
   'The name of a client starts with a letter, and has at most 16 ASCII letters, digits, hyphens and underscores.';
 
@@ -42,7 +43,7 @@ export function parseConsoleLine(line: string): ParsedLine {
   if (words[0] === undefined || words[0].text.startsWith('#')) return { ok: true, command: null };
   try {
     if (words.length > 2 * WORDS_MAX || words.filter(({ text }) => text !== ';').length > WORDS_MAX)
-      refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
+      refuse(TOO_MANY_WORDS);
     rejectInvisible(line);
     const modifier = modifierOf(words);
     if (modifier === undefined) return { ok: true, command: parseNamed(line, words) };
@@ -78,6 +79,7 @@ function parseNamed(line: string, words: readonly Word[]): ConsoleCommand {
   const clientName = clientNamedBy(first);
   if (clientName === undefined) {
     if (first?.quoted === false && /^[^{].*:$/.test(first.text)) refuse(INVALID_CLIENT_NAME);
+    rejectAttachedName(first);
     return parseAt(line, words);
   }
   const needsKeyCommand = `Expected a key command after "${clientName}:", other than watch or unwatch. Example: ${clientName}: get color`;
@@ -96,6 +98,15 @@ function parseNamed(line: string, words: readonly Word[]): ConsoleCommand {
     default:
       return refuse(needsKeyCommand);
   }
+}
+
+/** Rejects `alice:get`, which lacks the space after the name of its client. */
+function rejectAttachedName(word: Word | undefined): void {
+  if (word?.quoted !== false) return;
+  const prefix = word.text.slice(0, word.text.indexOf(':') + 1);
+  const name = word.text.slice(prefix.length);
+  if (clientNamedBy({ text: prefix, quoted: false }) !== undefined && findAnyCommand(name) !== null)
+    refuse(`Put a space after the name of the client, as in "${prefix} ${name}".`);
 }
 
 /** Parses a command with its optional `at NODE`. */
@@ -163,7 +174,7 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
   if (OPERATION_COMMANDS.includes(help)) return parseOperationCommand(help, words);
   switch (help.name) {
     case 'txn':
-      return parseTransaction(help, words, findCommand(words[0]?.text ?? '') !== null);
+      return parseTransaction(help, words);
     case 'watch':
       return parseWatch(help, words);
     case 'unwatch':

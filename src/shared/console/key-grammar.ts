@@ -35,6 +35,7 @@ import {
   WATCH_OPTIONS,
 } from './options.ts';
 import { CLI_SYNTAX, CONDITION, isSyntax, shownKey, shownValue } from './quoting.ts';
+import { isAnd, TransactionClauses } from './transaction-clauses.ts';
 
 const INT64_CHARS_MAX = String(-(2n ** 63n)).length;
 /** The operations of a line are sent concurrently. */
@@ -271,28 +272,17 @@ export function parseWatch(help: CommandHelp, words: readonly Word[]): ConsoleCo
 }
 
 /** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. Without `if`, `then` is optional. */
-export function parseTransaction(
-  help: CommandHelp,
-  words: readonly Word[],
-  beginsWithCommand: boolean,
-): ConsoleCommand {
-  const clauses = new Map<string, Word[]>();
-  let clause: Word[] | null = beginsWithCommand ? [] : null;
-  if (clause !== null) clauses.set('then', clause);
+export function parseTransaction(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const sorted = new TransactionClauses();
   for (const word of words) {
-    const name = word.quoted ? '' : word.text.toLowerCase();
-    if (beginsClause(name, clauses)) {
-      clause = [];
-      clauses.set(name, clause);
-    } else if (clause === null)
+    if (sorted.add(word) === 'stray')
       locatedAt(word, () =>
         wrongArguments(help, 'A transaction must start with "if", "then" or an operation.'),
       );
-    else clause.push(word);
   }
+  const clauses = sorted.words;
   if (clauses.has('if') && !clauses.has('then'))
     wrongArguments(help, 'A transaction requires "then", followed by its operations.');
-  const isAnd = (word: Word) => !word.quoted && word.text.toLowerCase() === 'and';
   const conditions = clauses.get('if') ?? [];
   const isDangling = (word: Word, at: number) =>
     isAnd(word) && (at === 0 || isAnd(conditions[at + 1] ?? word));
@@ -307,13 +297,6 @@ export function parseTransaction(
   if (clauses.has('if') && compare.length === 0) wrongArguments(help, 'Expected a condition after "if".');
   if (clauses.has('else') && compare.length === 0) wrongArguments(help, '"else" requires an "if" clause.');
   return { type: 'txn', request: { compare, success, failure } };
-}
-
-/** Each clause can come once, and only in this order. Otherwise the word is something else, such as a key named `then`. */
-function beginsClause(name: string, clauses: ReadonlyMap<string, unknown>): boolean {
-  if (name === 'if') return clauses.size === 0;
-  if (name === 'then') return !clauses.has('then');
-  return name === 'else' && clauses.has('then') && !clauses.has('else');
 }
 
 /** Splits the words at those for which `isBreak` is true. Empty parts are left out. */

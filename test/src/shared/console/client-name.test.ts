@@ -66,3 +66,10 @@ test('completes and describes the command after a name', () => {
   expect(complete('alice: get color --')).toEqual(['--stale']);
   expect(hintConsoleLine('alice: set a ', 13)).toMatchObject({ command: { name: 'set' }, active: 1 });
 });
+
+test('a name without its space gets a hint', () => {
+  expect(parseConsoleLine('alice:get x')).toEqual({
+    ok: false,
+    message: 'Put a space after the name of the client, as in "alice: get".',
+  });
+});
