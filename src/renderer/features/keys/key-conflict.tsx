@@ -4,7 +4,7 @@ import type { KeyRecord } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
 import { count } from '../../model/text/format.ts';
 import { usualForm, valueText } from '../../model/text/keys.ts';
-import type { KeyDraft } from './key-draft.ts';
+import { type KeyDraft, shownExpiry } from './key-draft.ts';
 
 export function KeyConflict(props: {
   current: KeyRecord | null;
@@ -15,8 +15,8 @@ export function KeyConflict(props: {
   const { current, draft, onTake, onOverwrite } = props;
   const [noticedAt] = useState(Date.now);
   const isOwnSave = current !== null && draft.unconfirmed.includes(current.bytes);
-  const hasLostTtl =
-    draft.ttl === '' && (current === null || (current.expiresAt === null && draft.expiresAt !== null));
+  const hadTtl = current === null || current.expiresAt !== null || draft.expiresAt !== null;
+  const hasLostTtl = draft.ttl.trim() === '' && hadTtl && shownExpiry(draft, current) === null;
   return (
     <div role="alert" className="key-conflict">
       <span className="min-w-0 flex-1">

@@ -15,7 +15,7 @@ export interface KeyDraft {
   text: string;
   /** The exact value that `text` displays, which JSON indentation would otherwise change. Null once the user has typed. */
   bytes: ByteString | null;
-  /** The text of the TTL field. Empty keeps the TTL. */
+  /** The text of the TTL field. Empty stands for the TTL of `shownExpiry`. */
   ttl: string;
   /** Whether the user has entered anything that closing the editor would discard. */
   isEdited: boolean;
@@ -33,6 +33,8 @@ export interface KeyDraft {
   unconfirmed: readonly ByteString[];
   /** The cluster has not answered yet. */
   isSaving: boolean;
+  /** Why the last save failed, until the next edit or save. */
+  saveError: string | null;
 }
 
 /** Holds the draft of each key by its name. Null is a new key. */
@@ -64,6 +66,7 @@ export function useKeyDraft(name: ByteString | null) {
         isEdited: false,
         unconfirmed: [],
         isSaving: false,
+        saveError: null,
       }),
     change: (part: Partial<KeyDraft>) => {
       const now = store.getState().keyDrafts.get(name);
@@ -121,6 +124,14 @@ export function inForm(draft: KeyDraft, form: ValueForm): Partial<KeyDraft> | st
   const text = shownAs(form) ?? shownAs('text');
   if (text === null || text.includes('\r')) return 'Converting to that format would change the value.';
   return { form, text, bytes };
+}
+
+/**
+ * Returns the expiry that an empty TTL field shows and saves. A key that had no TTL when the editing began gets none,
+ * and any other keeps the TTL that it has now. `current` is undefined if that is unknown.
+ */
+export function shownExpiry({ expiresAt }: KeyDraft, current: KeyRecord | null | undefined): number | null {
+  return expiresAt === null || current === undefined ? expiresAt : (current?.expiresAt ?? null);
 }
 
 /** The text of the TTL field that removes the TTL. */

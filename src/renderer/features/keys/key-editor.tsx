@@ -1,5 +1,5 @@
 // Writes a key only if it is still what it was when the editing began, and shows what it has become otherwise.
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { type ByteString, byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
@@ -9,7 +9,15 @@ import { useEscape } from '../../hooks/use-escape.ts';
 import { keyWords, usualForm, type ValueForm } from '../../model/text/keys.ts';
 import { FormChoice } from './form-choice.tsx';
 import { KeyConflict } from './key-conflict.tsx';
-import { changesOnlyTtl, inForm, type KeyDraft, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';
+import {
+  changesOnlyTtl,
+  inForm,
+  type KeyDraft,
+  shownExpiry,
+  ttlOfDraft,
+  useKeyDraft,
+  valueOfDraft,
+} from './key-draft.ts';
 import { TtlField } from './ttl-field.tsx';
 
 export interface KeyEditorProps {
@@ -25,7 +33,7 @@ export interface KeyEditorProps {
 export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const actions = useActions();
   const { draft, change, end } = useKeyDraft(name);
-  const [saveError, setSaveError] = useState<string | null>(null);
+  const formElement = useRef<HTMLFormElement>(null);
   const [formError, setFormError] = useState<string | null>(null);
   const [isDiscarding, setDiscarding] = useState(false);
   const close = (written: ByteString | null) => {
@@ -38,10 +46,11 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     else close(null);
   });
   if (draft === null) return null;
-  const { newName, text, base, unconfirmed, isSaving } = draft;
+  const { newName, text, base, unconfirmed, isSaving, saveError } = draft;
   const key = name ?? byteStringFromText(newName);
   const stored = valueOfDraft(draft);
   const ttl = ttlOfDraft(draft);
+  const expiresAt = shownExpiry(draft, current);
   const isTtlOnly = changesOnlyTtl(draft, stored);
   const isOutdated = name !== null && current !== undefined && (current?.revision ?? 0) !== base;
   const hasChanged = isOutdated && (!isTtlOnly || current === null);
@@ -50,24 +59,30 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const error = formError ?? (hasChanged ? null : saveError);
   const hint = hasChanged || typeof stored === 'string' ? null : hintOf(draft, stored, isOutdated);
   const edit = (part: Partial<KeyDraft>) => {
-    change({ ...part, isEdited: true });
-    setSaveError(null);
+    change({ ...part, isEdited: true, saveError: null });
     setFormError(null);
+  };
+  const fail = (message: string) => {
+    change({ saveError: message });
+    // The user has left the editor while the save was pending.
+    if (formElement.current === null)
+      actions.notify(`The save of ${keyWords(key)} did not complete`, message);
   };
   /** A null `revision` writes only the TTL. */
   const save = async (revision: number | null) => {
     if (typeof stored === 'string' || typeof ttl === 'string' || isSaving) return;
     if (revision === null && ttl.ttlMs === undefined) return close(null);
-    change({ base: revision ?? base, isSaving: true });
+    change({ base: revision ?? base, isSaving: true, saveError: null });
     setFormError(null);
     try {
       const value = revision === null ? undefined : stored;
-      const { written } = await actions.writeKey({ key, value, revision, ...ttl });
+      const shownTtl = expiresAt === null ? { ttlMs: null, ...ttl } : ttl;
+      const { written } = await actions.writeKey({ key, value, revision, ...shownTtl });
       if (written) close(key);
-      else setSaveError(name === null ? existsText(key, draft) : 'The key has changed or no longer exists.');
+      else fail(name === null ? existsText(key, draft) : 'The key has changed or no longer exists.');
     } catch (thrown) {
       if (revision !== null) change({ unconfirmed: [...unconfirmed, stored.bytes] });
-      setSaveError(thrown instanceof Error ? thrown.message : String(thrown));
+      fail(thrown instanceof Error ? thrown.message : String(thrown));
     } finally {
       change({ isSaving: false });
     }
@@ -79,6 +94,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   };
   return (
     <form
+      ref={formElement}
       className="flex min-w-0 flex-col"
       aria-label={name === null ? 'New key' : `Edit ${keyWords(name)}`}
       {...escapeProps}
@@ -118,7 +134,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
         <p role="status" className={`min-w-0 flex-1 ${error === null ? 'text-faint' : 'text-bad'}`}>
           {error ?? invalid ?? hint}
         </p>
-        <TtlField draft={draft} onChange={(next) => edit({ ttl: next })} />
+        <TtlField draft={draft} expiresAt={expiresAt} onChange={(next) => edit({ ttl: next })} />
       </div>
       {isDiscarding ? (
         <Confirm
@@ -183,6 +199,7 @@ function existsText(key: ByteString, { unconfirmed }: KeyDraft): string {
 }
 
 function hintOf(draft: KeyDraft, stored: StoredBytes, isOutdated: boolean): string {
+  if (draft.isSaving) return 'Saving… Waiting for the cluster to confirm the write.';
   if (draft.isTruncated) return 'The value is too large to edit here. Only the TTL is saved.';
   if (changesOnlyTtl(draft, stored))
     return isOutdated

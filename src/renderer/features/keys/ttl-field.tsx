@@ -1,11 +1,18 @@
-// The editor's field for a key's TTL. While it is empty, the key keeps its TTL.
+// The editor's field for a key's TTL. While it is empty, it shows the TTL that a save leaves on the key.
 import { Button } from '../../components/button.tsx';
 import { useWallTime } from '../../hooks/use-now.ts';
 import { endWords } from '../../model/text/keys.ts';
 import { type KeyDraft, NO_TTL } from './key-draft.ts';
 
-export function TtlField({ draft, onChange }: { draft: KeyDraft; onChange: (ttl: string) => void }) {
-  const { ttl, expiresAt, isSaving } = draft;
+interface TtlFieldProps {
+  draft: KeyDraft;
+  /** The expiry that an empty field stands for. */
+  expiresAt: number | null;
+  onChange: (ttl: string) => void;
+}
+
+export function TtlField({ draft, expiresAt, onChange }: TtlFieldProps) {
+  const { ttl, isSaving } = draft;
   const now = useWallTime(1000, expiresAt !== null);
   return (
     <>

@@ -11,7 +11,7 @@ import { Stores } from '../../../../../src/renderer/store/stores.ts';
 import { useShortcuts } from '../../../../../src/renderer/workspace/shortcuts.ts';
 import type { KeyRecord } from '../../../../../src/shared/key-view.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';
-import { openPanel } from '../../open-panel.tsx';
+import { notices, openPanel } from '../../open-panel.tsx';
 import { START, statusOf, viewAfter } from '../../sample-view.ts';
 
 const ATTACHED = { id: 'theirs', engine: 'etcd', target: 'https://10.0.0.5:2379', canDetach: true } as const;
@@ -137,6 +137,48 @@ test('a save that commits after its timeout is not attributed to another client'
   expect(screen.queryByText('Timed out.')).toBeNull();
 });
 
+test('a save that fails while another tab is open keeps its error', async () => {
+  const { bridge } = store();
+  let fail = (_: Error) => {};
+  bridge.answers['keys:write'] = () =>
+    new Promise((_, reject) => {
+      fail = reject;
+    });
+  const { stores } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  press('Save');
+  await screen.findByText(/^Saving…/);
+  await waitFor(() => expect(bridge.asked('keys:write')).toHaveLength(1));
+  cleanup();
+  await act(async () => fail(new Error('Timed out.')));
+  expect(notices).toEqual([expect.stringMatching(/save of colour did not complete.*Timed out/)]);
+  await openPanel(<Keys />, bridge, stores);
+  expect(await screen.findByText('Timed out.')).toBeTruthy();
+});
+
+test.each([
+  { own: null, theirs: 8, button: 'Save without a TTL', shown: /^none$/, ttlMs: null },
+  { own: 8, theirs: null, button: 'Save without a TTL', shown: /^none$/, ttlMs: null },
+  { own: 8, theirs: 12.5, button: 'Overwrite', shown: /^12 ?h/, ttlMs: undefined },
+])('a TTL of $own h, which another client sets to $theirs h, is saved as it is shown', async (each) => {
+  const { bridge } = store();
+  const holds = (revision: number, hours: number | null) => {
+    const expiresAt = hours === null ? null : Date.now() + hours * 3_600_000;
+    bridge.answers['keys:read'] = () => ({ bytes: 'a', valueBytes: 1, isJson: false, revision, expiresAt });
+  };
+  holds(7, each.own);
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  holds(8, each.theirs);
+  happen(applied(9));
+  const button = await screen.findByRole('button', { name: each.button });
+  expect(screen.getByLabelText<HTMLInputElement>('TTL').placeholder).toMatch(each.shown);
+  fireEvent.click(button);
+  await waitFor(() => expect(bridge.asked('keys:write').map(({ ttlMs }) => ttlMs)).toEqual([each.ttlMs]));
+});
+
 test.each([true, false])('only a temporary cluster is marked as temporary: %s', async (isTemporary) => {
   const { bridge } = store();
   bridge.answers['app:info'] = () => ({ ...INFO, ephemeral: false, ...(isTemporary && { isStandIn: true }) });
@@ -203,7 +245,7 @@ test('another form shows a value otherwise, and does not change what is stored',
   fireEvent.click(screen.getByRole('button', { name: 'Save' }));
   await waitFor(() =>
     expect(bridge.asked('keys:write')).toEqual([
-      { key: 'colour', value: { bytes: '"abc"', isJson: false }, revision: 8 },
+      { key: 'colour', value: { bytes: '"abc"', isJson: false }, revision: 8, ttlMs: null },
     ]),
   );
 });
