@@ -12,6 +12,7 @@ import { isRead } from '../../../engine/protocol/operations/command.ts';
 import type { ConsoleLine, ShownKey } from '../../analysis/model/console-line.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { keysOfBatch, labelOf, withFailedOperation } from '../../shared/console/operation-text.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import { type Formatted, formatTtlResults } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
@@ -158,7 +159,10 @@ async function runSeparately(client: KeyClient, { operations }: Operations): Pro
 }
 
 async function answerTransaction(client: KeyClient, request: TransactionRequest): Promise<Answer> {
-  const { succeeded, results, receipt } = await client.txn(request);
+  const { succeeded, results, receipt } = await client.txn(request).catch((error: unknown) => {
+    if (error instanceof ClientError) error.message = withFailedOperation(error.message, request);
+    throw error;
+  });
   const done = (succeeded ? request.success : request.failure) ?? [];
   const head = transactionHeadline(request, succeeded, results);
   const confirmed = succeeded ? (request.compare ?? []).flatMap(shownByCondition) : [];
@@ -183,13 +187,12 @@ function transactionHeadline(
   const subject =
     unapplied.length === 1 ? `${labelOf(unapplied[0])} was` : `${unapplied.length} operations were`;
   const hasOtherWrite = operations.some((each) => !isRead(each.command) && !unapplied.includes(each));
-  const advice = hasOtherWrite ? '. Use "txn if" to make the other writes conditional' : '';
+  const aboutOtherWrites =
+    compare.length === 0
+      ? '. Use "txn if" to make the other writes conditional'
+      : '. The other writes were applied';
+  const advice = hasOtherWrite ? aboutOtherWrites : '';
   return { tone: 'note', text, suffix: `, but ${subject} not applied${advice}` };
-}
-
-function labelOf(operation: TransactionOperation | undefined): string {
-  const name = operation?.command.replace('_', '-') ?? '';
-  return operation !== undefined && 'key' in operation ? `${name} ${shownKey(operation.key)}` : name;
 }
 
 /** The result of one of several operations. */
@@ -215,8 +218,9 @@ function replyLine(result: TransactionResult, operation: TransactionOperation | 
     return { ...line, suffix: '. A * in a key is literal; list the keys with "scan --match"' };
   if (operation?.command !== 'bulk_set' || result.success !== true || operation.items.length === 0)
     return line;
-  const names = operation.items.slice(0, NAMED_KEYS_MAX).map(({ key }) => shownKey(key));
-  return { ...line, suffix: `: ${names.join(', ')}${operation.items.length > names.length ? ', …' : ''}` };
+  const keys = keysOfBatch(operation);
+  const more = keys.length > NAMED_KEYS_MAX ? ', …' : '';
+  return { ...line, suffix: `: ${keys.slice(0, NAMED_KEYS_MAX).join(', ')}${more}` };
 }
 
 function prefixHint(prefix: string, found: number): string {

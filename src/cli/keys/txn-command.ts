@@ -1,9 +1,11 @@
 // txn: carries out a transaction, given as in the console or as JSON as in docs/reference/json-protocol.md.
 
 import type { Command } from 'commander';
+import { ClientError } from '../../../engine/client/client-error.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import { readLines } from '../../backend/read-lines.ts';
+import { withFailedOperation } from '../../shared/console/operation-text.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type WriteFlags, withClient, withWriteOptions, writeOptions } from '../common/client-options.ts';
@@ -47,7 +49,14 @@ ${EXIT_CODES_HELP}`,
     )
     .action(async (text: string | undefined, flags: WriteFlags) => {
       const request = parseTransaction(text ?? (await readTransaction()));
-      const done = await withClient(flags, (client) => client.txn(request, writeOptions(flags)));
+      const done = await withClient(flags, (client) =>
+        client.txn(request, writeOptions(flags)).catch((error: unknown) => {
+          // JSON input and output keep the error of the JSON protocol.
+          if (error instanceof ClientError && !flags.json && !(request instanceof JsonText))
+            error.message = withFailedOperation(error.message, request);
+          throw error;
+        }),
+      );
       if (flags.json) printJson({ ...done, results: done.results.map(resultMembers) });
       else {
         printLine(done.succeeded ? 'then' : 'else');

@@ -1,5 +1,7 @@
 // Decides how `cas` and the conditions of a transaction compare a typed value, which has no type, with the stored one.
-import { refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
+import { isSameNumber } from '../../../engine/protocol/bytes/json-number.ts';
+import { compact, refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
+import { JSON_NUMBER } from '../../../engine/protocol/bytes/json-text.ts';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type {
   CasCommand,
@@ -31,6 +33,13 @@ export function typedCasOptions(
 export function canMatchJson(operand: ClientValue, { orJson }: OperandOptions): boolean {
   if (typeof operand === 'string') return orJson === true;
   return operand !== null && !(operand instanceof Uint8Array);
+}
+
+/** Returns whether stored text spells the JSON of an operand, apart from white space or the notation of a number. */
+export function spellsSameJson(stored: string, operand: ClientValue): boolean {
+  const json = String(operand);
+  if (JSON_NUMBER.test(stored) && JSON_NUMBER.test(json)) return isSameNumber(stored, json);
+  return matchingJson(stored).orJson === true && compact(stored) === compact(json);
 }
 
 /** Returns whether any operand of the command can match a stored JSON value. */

@@ -5,8 +5,9 @@ import type { TransactionResult } from '../../../engine/protocol/json-lines/clie
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { counted } from '../../analysis/model/counted.ts';
-import { canMatchJson } from './comparisons.ts';
+import { canMatchJson, spellsSameJson } from './comparisons.ts';
 import { describeDuration } from './durations.ts';
+import { keysOfBatch } from './operation-text.ts';
 
 /** A note says that there was nothing to read, or that nothing was done. `operation`: what was asked for, if that is known. */
 export function resultLine(
@@ -19,7 +20,11 @@ export function resultLine(
   if (success === true && operation?.command === 'set' && operation.returnPrevious) {
     return { tone: 'value', text: value === null ? '(nil)' : shown(value) };
   }
-  if (success === true) return { tone: 'ok', text: count === null ? 'OK' : `OK, ${counted(count, 'key')}` };
+  if (success === true) {
+    // A node counts the items of a batch, which can repeat a key.
+    const keys = operation?.command === 'bulk_set' ? keysOfBatch(operation).length : count;
+    return { tone: 'ok', text: keys === null ? 'OK' : `OK, ${counted(keys, 'key')}` };
+  }
   if (success === false) {
     const isThere = revision !== null || count !== null;
     const why = isThere ? 'the existing data is unchanged' : 'the key does not exist';
@@ -35,7 +40,8 @@ export function resultLine(
     const isJsonAgainstText =
       operation?.command === 'cas' &&
       canMatchJson(operation.expected, operation) &&
-      typeof value === 'string';
+      typeof value === 'string' &&
+      spellsSameJson(value, operation.expected);
     return isJsonAgainstText ? { ...line, suffix: '. The key holds text, which must match exactly' } : line;
   }
   if (length !== null) return { tone: 'value', text: String(length) };

@@ -154,5 +154,12 @@ test('the first line of a reply tells what was not applied, and why', async () =
     'note: Not applied: the current value is "3". The key holds text, which must match exactly',
   );
   expect(await headline('cas order new paid')).toBe('note: Not applied: the current value is "paid"');
+  expect(await headline('cas stock 6 7')).toBe('note: Not applied: the current value is "3"');
+  expect(await headline('txn if order exists then cas stock 5 4; set order paid')).toBe(
+    'note: then: the conditions hold, but cas stock was not applied. The other writes were applied',
+  );
+  expect(await headline('txn set a 1; incr order')).toContain('operation 2 (incr order): the value is not');
+  expect(await headline('txn if a exists then incr a else incr order')).toContain('1 (incr a or incr order)');
+  expect(await headline('bulk-set b=1 b=2')).toBe('ok: OK, 1 key: b');
   expect(await headline('del st*')).toContain('A * in a key is literal');
 });
