@@ -3,9 +3,10 @@
 export interface ArgumentHelp {
   name: string;
   kind: 'text' | 'number' | 'node' | 'target' | 'targetOrAll' | 'nodeOrAll' | 'choice';
+  /** The words of a `choice`, or the values of an option. */
   choices?: readonly string[];
   optional?: true;
-  /** It may be given several times. Only for the last argument. */
+  /** It may be given several times. Only for the last argument before the options. */
   repeated?: true;
   /** The text that help shows for an argument with a grammar of its own. */
   syntax?: string;

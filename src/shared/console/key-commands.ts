@@ -1,6 +1,6 @@
 // The commands about keys, as data. The command line has the operations among them too.
 import { argumentsOf, isKeyOperation, OPERATIONS } from '../../../engine/protocol/operations/command.ts';
-import type { ArgumentHelp, CommandHelp } from './command-help.ts';
+import { type ArgumentHelp, type CommandHelp, optionalWord } from './command-help.ts';
 import {
   CAS_OPTIONS,
   optionArguments,
@@ -84,8 +84,21 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
 
 const LISTED_FIRST = ['set', 'get', 'delete', 'incr', 'cas', 'bulk-set', 'expire', 'ttl', 'persist'];
 
+/** Adds the option that `get` has only outside a transaction. */
+function withStaleOption(help: CommandHelp): CommandHelp {
+  if (help.name !== 'get') return help;
+  return {
+    ...help,
+    arguments: [...help.arguments, optionalWord('--stale')],
+    summary: `${help.summary} With --stale, a node reads its own copy of one key instead.`,
+    examples: [...help.examples, 'get greeting --stale'],
+  };
+}
+
 export const KEY_COMMANDS: readonly CommandHelp[] = [
-  ...LISTED_FIRST.flatMap((first) => OPERATION_COMMANDS.filter(({ name }) => name === first)),
+  ...LISTED_FIRST.flatMap((first) => OPERATION_COMMANDS.filter(({ name }) => name === first)).map(
+    withStaleOption,
+  ),
   ...OPERATION_COMMANDS.filter(({ name }) => !LISTED_FIRST.includes(name)),
   {
     name: 'scan',

@@ -85,9 +85,9 @@ export function flagOf(name: string): string {
 
 /** For hints, completion and help. */
 export function optionArguments(table: OptionTable): ArgumentHelp[] {
-  return Object.entries(table).map(([name, { takes }]): ArgumentHelp => {
+  return Object.entries(table).map(([name, { takes, choices }]): ArgumentHelp => {
     const written = flagOf(name);
     if (takes === undefined) return { name: written, kind: 'choice', choices: [written], optional: true };
-    return { name: `${written} ${takes}`, kind: 'text', optional: true };
+    return { name: `${written} ${takes}`, kind: 'text', optional: true, ...(choices && { choices }) };
   });
 }

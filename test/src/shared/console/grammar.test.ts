@@ -343,6 +343,26 @@ describe('completion', () => {
     expect(complete('get u').candidates).toEqual(['user:1']);
     expect(complete('get "t').candidates).toEqual(['"two words"']);
   });
+  it.each([
+    ['heal ', ['--repair', 'links', 'cuts']],
+    ['heal links ', []],
+    ['kill leader --at ', ['before-replication', 'after-commit']],
+    ['kill leader --nth 2 --key u', ['user:1']],
+    ['kill leader --nth 2 --', ['--at', '--key', '--prefix']],
+    ['set k v --ttl 5s --only-if ', ['absent', 'present']],
+    ['at n', ['n1', 'n2', 'n3']],
+    ['at n2 ge', ['get', 'getrange']],
+    ['at n2 a', ['append']],
+    ['by-text alice: at n2 get --stale u', ['user:1']],
+    ['alice: a', ['append', 'at']],
+    ['alice: ki', []],
+    ['alice: wa', []],
+  ])('completes "%s" with %j', (line, candidates) => {
+    expect(complete(line).candidates).toEqual(candidates);
+  });
+  it('lists --stale in the help of get', () => {
+    expect(helpLines('get')[0]?.text).toBe('get <key> … [--stale]');
+  });
   it('replaces the whole word that the cursor is in', () => {
     expect(complete('kill lead now', 7)).toEqual({ from: 5, to: 9, candidates: ['leader'] });
   });
