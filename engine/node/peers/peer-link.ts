@@ -85,6 +85,7 @@ export class PeerLink {
   #entriesSent = 0;
   #bytesSent = 0;
   #dropped = 0;
+  #droppedInbound = 0;
 
   constructor(context: PeerLinkContext, address: PeerAddress) {
     this.#context = context;
@@ -205,6 +206,7 @@ export class PeerLink {
       entriesSent: this.#entriesSent,
       bytesSent: this.#bytesSent,
       dropped: this.#dropped,
+      ...(this.#droppedInbound > 0 && { droppedInbound: this.#droppedInbound }),
       roundTripMs: this.#roundTrip.smoothedMs,
     };
     if (this.#context.identity.tls !== null) {
@@ -239,6 +241,7 @@ export class PeerLink {
   #countDropped(message: Message): void {
     if (isProbe(message)) return;
     this.#dropped++;
+    if (message.from === this.address.id) this.#droppedInbound++;
     this.#context.listener.onLost?.(message);
   }
 

@@ -40,8 +40,6 @@ export type StatusField =
   /** The writes that each fsync covers. */
   | 'groupCommit'
   | 'links'
-  /** Round-trip times that every node measures. Without this field, only a leader measures them. */
-  | 'followerRoundTrips'
   | 'alarms'
   | 'keyCount'
   | 'writeLatency';
@@ -104,7 +102,7 @@ export const ETCD_PROFILE = {
     redis: 'etcd does not support the Redis protocol',
     tls: '--tls-cert is not supported for a local etcd cluster. Omit the TLS options',
   },
-  reports: ['time', 'progress', 'disk', 'links', 'followerRoundTrips', 'alarms'],
+  reports: ['time', 'progress', 'disk', 'links', 'alarms'],
   isPartial: false,
   isPolled: true,
   replyIndex: 'revision',

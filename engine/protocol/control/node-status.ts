@@ -66,6 +66,8 @@ export interface LinkStatus {
   bytesSent: number;
   /** The number of messages dropped because of a missing connection, a full queue or an injected fault. */
   dropped: number;
+  /** The part of `dropped` that came from the peer. Absent if it is 0, and in older recordings. */
+  droppedInbound?: number;
   /** The smoothed heartbeat round-trip time in milliseconds; null before the first measurement. */
   roundTripMs: number | null;
   /** Whether each connection is open and uses TLS. Absent on a node without a certificate. */

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { momentOf } from '../../analysis/model/recording-line.ts';
 import type { StatusPair } from '../model/cluster/countdown.ts';
-import { type LaneTraffic, laneTraffic } from '../model/cluster/traffic.ts';
+import { type LaneTraffic, laneTraffic, SILENT } from '../model/cluster/traffic.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 
 export interface NodeActivity extends StatusPair {
@@ -15,6 +15,10 @@ export interface NodeActivity extends StatusPair {
 }
 
 export type ActivityState = Readonly<Record<NodeId, NodeActivity>>;
+
+export function laneOf(activity: ActivityState, from: NodeId, to: NodeId): LaneTraffic {
+  return activity[from]?.lanes.get(to) ?? SILENT;
+}
 
 export function createActivityStore(
   cluster: Pick<ClusterFeed, 'onItems' | 'onJump' | 'shownTime' | 'store'>,

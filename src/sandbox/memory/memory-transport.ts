@@ -242,8 +242,9 @@ export class MemoryTransport implements PeerTransport {
     if (remote !== null) origin.heard(message.from, remote.#parts.origin.told);
   }
 
-  #drop(link: Link, message: Message): void {
-    link.totals.dropped++;
+  #drop({ totals }: Link, message: Message): void {
+    totals.dropped++;
+    if (message.from === totals.peer) totals.droppedInbound = (totals.droppedInbound ?? 0) + 1;
     if (!this.#isClosed) this.#parts.listener.onLost?.(message);
   }
 }

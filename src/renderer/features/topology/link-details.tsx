@@ -1,15 +1,17 @@
 import { linkEffectWords } from '../../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
 import { profileOfMode } from '../../../shared/mode.ts';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import type { MenuEntry } from '../../components/menu.tsx';
 import { useActionMenu } from '../../components/use-action-menu.tsx';
-import { useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
 import { linkActions } from '../../model/actions/link-actions.ts';
 import { type LinkState, linkCondition } from '../../model/cluster/links.ts';
-import { type LaneTraffic, SILENT } from '../../model/cluster/traffic.ts';
+import { dropsOf, type LaneTraffic } from '../../model/cluster/traffic.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
+import { laneOf } from '../../store/activity-store.ts';
 
 const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
   ['AppendEntries/s', 'appendsPerSecond'],
@@ -17,13 +19,14 @@ const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
   ['Heartbeats/s', 'heartbeatsPerSecond'],
   ['Entries/s', 'entriesPerSecond'],
   ['Bytes/s', 'bytesPerSecond'],
-  ['Dropped/s', 'droppedPerSecond'],
 ];
 
 export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () => void }) {
   const { activity } = usePanel();
   const hasRates = profileOfMode(useMode()).reports.includes('links');
+  const isConcealed = useView((view) => view.isConcealed === true);
   const lanes = [link.forward, link.backward];
+  const traffic = (from: NodeId, to: NodeId): LaneTraffic => laneOf(activity.getState(), from, to);
   const entries = useActionMenu(() => linkActions(link));
   const roundTrip = link.roundTripMs === null ? '' : `, round-trip time ${milliseconds(link.roundTripMs)}`;
   return (
@@ -55,7 +58,7 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
             </tr>
           </thead>
           <tbody>
-            <tr>
+            <tr hidden={isConcealed}>
               <th>Faults</th>
               {lanes.map(({ from, effects }) => (
                 <td key={from}>{effects.map(linkEffectWords).join(', ') || 'none'}</td>
@@ -65,10 +68,16 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
               <tr key={field}>
                 <th>{label}</th>
                 {lanes.map(({ from, to }) => (
-                  <td key={from}>{count((activity.getState()[from]?.lanes.get(to) ?? SILENT)[field])}</td>
+                  <td key={from}>{count(traffic(from, to)[field])}</td>
                 ))}
               </tr>
             ))}
+            <tr>
+              <th>Dropped/s</th>
+              {lanes.map(({ from, to }) => (
+                <td key={from}>{count(dropsOf(traffic(from, to), traffic(to, from)).perSecond)}</td>
+              ))}
+            </tr>
           </tbody>
         </table>
       </div>

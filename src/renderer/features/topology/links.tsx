@@ -1,6 +1,7 @@
 // The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything.
 import { ArrowRight, Scissors } from 'lucide-react';
 import { memo, useState } from 'react';
+import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { usePanel } from '../../hooks/panel-context.tsx';
 import { useIsFirstScreen } from '../../hooks/use-first-screen.ts';
@@ -42,17 +43,20 @@ export function Links({
   /** Areas that no label may cover. */
   reserved: readonly Box[];
 }) {
-  const activity = usePanel().activity.getState();
+  const panel = usePanel();
+  // Rates are meaningless in step mode, which shows each message.
+  const activity = view.step === undefined ? panel.activity.getState() : {};
   const isFirstScreen = useIsFirstScreen();
   const [selected, select] = useState<string | null>(null);
   const leaders = view.nodes.flatMap(({ process, status }) =>
-    // Rates are meaningless in step mode, which shows each message.
-    status?.raft.role === 'leader' && view.step === undefined ? process.nodeId : [],
+    status?.raft.role === 'leader' ? process.nodeId : [],
   );
+  const { roundTripMs } = durationsOf(view.nodes[0]?.process);
   const drawn = states.flatMap((link): DrawnLink[] => {
     const place = layout.links.find(({ a, b }) => a === link.a && b === link.b);
     if (place === undefined) return [];
-    return [{ id: `${link.a}-${link.b}`, link, place, summary: summarizeLink(link, leaders, activity) }];
+    const summary = summarizeLink(link, leaders, activity, roundTripMs);
+    return [{ id: `${link.a}-${link.b}`, link, place, summary }];
   });
   const labels = placeLabels(drawn, layout, reserved);
   const active = view.nodes.flatMap(({ process, status }) =>
@@ -80,7 +84,7 @@ export function Links({
         ),
       )}
       {drawn.map(({ id, link, place, summary }) => {
-        if (isFirstScreen && summary.kind !== 'fault') return null;
+        if (isFirstScreen && (summary.kind !== 'fault' || summary.isMeasured)) return null;
         const { start, end } = place.path;
         const angle = Math.atan2(end.y - start.y, end.x - start.x) + (summary.from === link.b ? Math.PI : 0);
         const { x, y, text } = labels.get(id) ?? { ...pointAt(place.path, 0.5), text: null };

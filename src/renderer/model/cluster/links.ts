@@ -1,6 +1,5 @@
 // The state of the link between two nodes, put together from the faults that each end says it has.
 
-import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   type LinkEffect,
   type LinkFault,
@@ -115,10 +114,9 @@ function isConnected(node: NodeView, peer: NodeId): boolean {
   return node.status?.links.some((link) => link.peer === peer && link.connected) === true;
 }
 
-/** Only a leader's heartbeats make round trips, so an old figure outlives its leadership and its connection. etcd probes all. */
+/** Every node probes its links. The last measurement outlives its connection, and then does not count. */
 function roundTrip({ process, status }: NodeView, peer: NodeView): number | null {
   if (process.state !== 'running' || peer.process.state === 'paused' || status === null) return null;
-  if (status.raft.role !== 'leader' && !reports(status, 'followerRoundTrips')) return null;
   const link = status.links.find((candidate) => candidate.peer === peer.process.nodeId);
   return link?.connected === true ? link.roundTripMs : null;
 }

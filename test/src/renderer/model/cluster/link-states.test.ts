@@ -93,7 +93,7 @@ test('delays of both ends add up; losses multiply what gets through', () => {
   ]);
 });
 
-test('a round trip counts only while a leader measures it', () => {
+test('a round trip counts only while a running node measures it', () => {
   const links = [linkOf(2, { roundTripMs: 0.4 }), linkOf(3, { roundTripMs: 0.5, connected: false })];
   const leads = statusItem(1, { links, raft: { role: 'leader' }, at: START + 1 });
   const trips = (...items: ClusterItem[]) =>
@@ -105,5 +105,5 @@ test('a round trip counts only while a leader measures it', () => {
     null,
     null,
   ]);
-  expect(trips(statusItem(1, { links, at: START + 1 }))).toEqual([null, null, null]);
+  expect(trips(statusItem(1, { links, at: START + 1 }))).toEqual([0.4, null, null]);
 });
