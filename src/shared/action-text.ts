@@ -60,15 +60,16 @@ const PHRASES: { [K in Kind]: Phrases<K> } = {
   },
   exit: {
     label: 'The exit',
-    line: (_, names) => `${names} exited without a command`,
+    line: (_, names) => `${names} exited unexpectedly`,
     during({ nodeIds, code, signal }) {
       if (exitCause({ code, signal }) === 'powerCut') return faultClause({ kind: 'powerCut', nodeIds }, true);
+      if (code === null && signal === null) return subject(nodeIds, 'exited');
       return subject(nodeIds, `exited ${signal ? `on ${signal}` : `with code ${code}`}`);
     },
   },
   silence: {
     label: 'The silence',
-    line: (_, names) => `${names} stopped responding without a command`,
+    line: (_, names) => `${names} stopped responding`,
     name: 'unresponsive',
     during: ({ nodeIds }) => subject(nodeIds, 'became unresponsive'),
     status: (nodeIds) => stateClause(nodeIds, 'unresponsive'),

@@ -131,6 +131,7 @@ export interface LessonSection {
     | 'storage'
     | 'applications'
     | 'failures'
+    | 'drills'
     | 'added';
   /** The heading in the course. */
   title: string;

@@ -10,6 +10,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ActionRequest } from '../model/action.ts';
 import { type ClusterView, type FailoverGap, paceOf } from '../model/cluster-view.ts';
 import { outageMsMin, STALL_MS_MIN } from '../model/fault-result.ts';
+import { leaderOf } from '../model/leader.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
 import { startOf } from './active-faults.ts';
@@ -73,6 +74,16 @@ export class Failovers {
   get #threatAt(): number | null {
     const { now, view } = this.#context();
     return now - this.#threatenedAt <= outageMsMin(paceOf(view)) ? this.#threatenedAt : null;
+  }
+
+  /** Adopts the leader and the last failover of a view that another reducer has followed. */
+  continueFrom(view: ClusterView): void {
+    const leader = leaderOf(view)?.status;
+    const gap = view.failovers.at(-1);
+    if (leader) this.#leader = { nodeId: leader.nodeId, term: leader.raft.currentTerm };
+    this.#count = gap?.id ?? 0;
+    if (gap?.gapMs === null)
+      this.#latest = { gap, noticedAt: view.at, hasRestart: false, writes: { ...NO_WRITES } };
   }
 
   /** A restart of all nodes is no failover, but it continues one that has begun. */

@@ -56,11 +56,14 @@ export class IncidentReducer {
   #hasRestored = false;
   #requests: Request[] = [];
 
-  /** Without `createLedger`, no write is read back. */
+  /** Continues from the failovers and outages of `view`. Without `createLedger`, no write is read back. */
   constructor(view: ClusterView, createLedger?: () => Ledger) {
     this.#view = view;
     this.#createLedger = createLedger;
     this.#ledger = createLedger?.() ?? new WriteLedger();
+    this.#failovers.continueFrom(view);
+    this.#stalls.continueFrom(view);
+    this.#lastFailoverId = view.failovers.at(-1)?.id ?? 0;
   }
 
   /** Whether each report of a node can change the result. */

@@ -61,6 +61,11 @@ export class WriteStalls {
     return this.#waitingSince;
   }
 
+  /** Adopts the outages of a view that another reducer has followed. */
+  continueFrom({ outages = [] }: Pick<ClusterView, 'outages'>): void {
+    this.#stalls = outages.filter(({ to }) => to !== null);
+  }
+
   beginIncident(): void {
     this.#isWarmingUp = false;
     this.#longestMs = null;

@@ -176,5 +176,6 @@ function failureOf({ stall, ended }: LessonView, shownMs: number): string | null
 function stallText(stall: LessonStall): string {
   if (stall.kind === 'start') return 'the cluster did not become ready';
   if (stall.kind === 'command') return `${stall.line}: ${stall.error}`;
+  if (stall.kind === 'hidden') return 'a hidden step did not finish';
   return stall.unmet.map(({ text, instead }) => `expected "${text}", but ${instead}`).join('; ');
 }

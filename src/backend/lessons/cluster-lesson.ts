@@ -14,6 +14,7 @@ import type { LessonEvent, LessonReader, StallChoice } from '../../shared/lesson
 import type { Workload } from '../clients/workload.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Timing } from '../cluster/timing.ts';
+import type { Concealment } from '../concealment/concealment.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import {
   LessonRefused,
@@ -28,6 +29,7 @@ export interface ClusterLessonOptions extends PerformLessonOptions {
   heal: () => Promise<void>;
   workload: Pick<Workload, 'current' | 'stop' | 'ended' | 'appPrefix'>;
   removeNode: (nodeId: NodeId) => Promise<void>;
+  concealment: Pick<Concealment, 'begin' | 'end'>;
 }
 
 export class ClusterLesson {
@@ -43,6 +45,8 @@ export class ClusterLesson {
   readonly #stopping = new AbortController();
   isUnderWay = true;
   #hasBegun = false;
+  /** When the cause that is hidden now began, in Unix milliseconds. */
+  #causeAt: number | null = null;
   /** Whether the keys of a load are removed when the lesson ends. */
   #ownsLoadKeys = false;
   /** The cluster as the lesson has left it. What is changed later is the user's, and stays. */
@@ -84,6 +88,8 @@ export class ClusterLesson {
       },
       choose: (stall) => this.#choose(stall),
       withdraw: () => this.#withdraw(),
+      conceal: () => this.#conceal(),
+      reveal: () => this.#reveal(),
       noteClientPause: (isPaused) => {
         if (!signal.aborted) transcript.noteClientPause(isPaused);
       },
@@ -128,6 +134,19 @@ export class ClusterLesson {
     if (choice === 'skip' && this.#transcript.view.stall?.kind !== 'start') this.#transcript.noteSkip();
     this.#stall.resolve(choice);
     this.#withdraw();
+  }
+
+  #conceal(): void {
+    this.#stopping.signal.throwIfAborted();
+    this.#options.concealment.begin();
+    this.#causeAt ??= wallClockMs();
+  }
+
+  #reveal(): void {
+    if (this.#causeAt === null) return;
+    this.#transcript.show({ causeAt: this.#causeAt });
+    this.#causeAt = null;
+    this.#options.concealment.end();
   }
 
   async #choose(stall: LessonStall): Promise<StallChoice> {
@@ -196,6 +215,8 @@ export class ClusterLesson {
   #end(ended: NonNullable<LessonView['ended']>): void {
     this.isUnderWay = false;
     if (this.#stopping.signal.aborted) return;
+    // An error can end the lesson before its question.
+    this.#reveal();
     const { view, workload, timing } = this.#options;
     this.#atEnd = {
       ...{ nodeIds: nodeIdsOf(view()), isWhole: isWhole(view()) },

@@ -4,6 +4,7 @@ import type { LessonNotice } from '../../analysis/model/lesson-view.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { shownKey } from '../../shared/console/quoting.ts';
+import { concealedSteps } from '../../shared/lessons/hidden-steps.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { sampleText } from '../../shared/lessons/texts.ts';
 import type { Timing } from '../cluster/timing.ts';
@@ -11,21 +12,28 @@ import { keysOf, writesOf } from '../console/tracked-commands.ts';
 import { newTiming } from './perform-lesson.ts';
 
 /** Returns whether the user may move the lesson file from its temporary cluster to their own. */
-export function canRunOnOwnCluster({ sandbox, isolated }: Lesson): boolean {
-  return !sandbox && !isolated;
+export function canRunOnOwnCluster({ sandbox, isolated, steps }: Lesson): boolean {
+  return !sandbox && !isolated && !steps.some(({ hidden }) => hidden);
 }
 
 export function fileNotice(lesson: Lesson, timing: Timing, isTemporary: boolean): LessonNotice {
-  const lines = [...new Set(lesson.steps.flatMap((step) => step.do))];
+  const concealed = concealedSteps(lesson.steps);
+  const hiddenCommands = commandsOf(concealed);
+  const lines = commandsOf(lesson.steps.filter((step) => !concealed.includes(step)));
   const text =
-    lines.length === 0
+    lines.length + hiddenCommands.length === 0
       ? ['This lesson file runs no commands.']
       : ['This lesson file runs the following commands:', ...lines.map((line) => `› ${line}`)];
   if (newTiming(lesson, timing) !== null) text.push('The lesson restarts all nodes to change their timing.');
+  if (hiddenCommands.length > 0) return { text: text.join('\n'), hiddenCommands };
   if (!canRunOnOwnCluster(lesson)) return { text: text.join('\n') };
   if (isTemporary) return { text: text.join('\n'), ownClusterOffer: effectOnOwnCluster(lines) };
   text.push(effectOnOwnCluster(lines), 'Continue only if you accept these changes.');
   return { text: text.join('\n') };
+}
+
+function commandsOf(steps: Lesson['steps']): string[] {
+  return [...new Set(steps.flatMap((step) => step.do))];
 }
 
 function effectOnOwnCluster(lines: readonly string[]): string {

@@ -90,7 +90,7 @@ export function createActionParts(context: Context): ActionParts {
     writes: context.writes,
     client: clients.client,
     watches,
-    view: () => recorder.view(),
+    view: () => recorder.disclosedView(),
     mode: () => ({ ...modeOf(context.info, null), time: steps.isOn ? 'stepping' : 'running' }),
     named: clients.named,
     acknowledged: context.judge.acknowledged,
@@ -242,6 +242,7 @@ function createLessons(
     workload,
     panelConsole,
     judge,
+    concealment: context.concealment,
     view: () => recorder.view(),
     timing: () => supervisor.timing,
     setTiming: async (timing) => {

@@ -1,7 +1,7 @@
 // The second layer of the local backend: the parts that record, check and time what the nodes and the clients do.
 
 import type { Client } from '../../../engine/client/client-api.ts';
-import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { type EngineProfile, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { KeyLedger } from '../../analysis/incident/key-ledger.ts';
 import { WriteLedger } from '../../analysis/incident/write-ledger.ts';
@@ -12,6 +12,7 @@ import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
+import { Concealment, type TrackerReads } from '../concealment/concealment.ts';
 import { WriteTracker } from '../console/write-tracker.ts';
 import { type EntryReader, performReadBack } from '../faults/read-back.ts';
 import { LossStore } from '../faults/stored-loss.ts';
@@ -32,6 +33,7 @@ export interface ObserverParts {
   recorder: Recorder;
   judge: LiveJudge;
   tape: TapeRing;
+  concealment: Concealment;
   clients: PanelClients;
   losses: LossStore;
   requests: RequestLog;
@@ -51,25 +53,14 @@ export function createObserverParts(
     now: wallClockMs,
   });
   const profile = PROFILES[folder.engine];
-  const probe = new FailoverProbe({
-    profile,
-    read: (key, deadlineMs) => recorder.ownRead(clients.probe().get(key, { deadlineMs })),
-    view: () => recorder.view(),
-    now: wallClockMs,
-  });
+  const reads = trackerReads(profile, { recorder, supervisor, client: () => clients.probe() });
   const losses = new LossStore(platform.lossMarker);
   const faults = new FaultTracker({
+    ...reads,
     isEnabled: options.sandbox === undefined,
     isReplaying: () => recorder.isHeld,
     view: () => recorder.view(),
     now: wallClockMs,
-    probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
-    createLedger: () => (profile.replyIndex === 'index' ? new WriteLedger() : new KeyLedger()),
-    readBack: (readBack) =>
-      performReadBack(readBack, {
-        get: (key) => clients.probe().get(key),
-        openLog: () => confirmLeader(clients.probe(), recorder, supervisor),
-      }),
     record: (item) => {
       recorder.add(item);
       if (item.type === 'failover' && item.failover.gapMs !== null)
@@ -79,7 +70,12 @@ export function createObserverParts(
   });
   const judge = new LiveJudge((item) => recorder.add(item), folder.engine, {
     isSandbox: options.sandbox !== undefined,
-    writes: faults,
+    writes: {
+      step: (report) => {
+        faults.step(report);
+        concealment.step(report);
+      },
+    },
   });
   const clients: PanelClients = new PanelClients(
     () => ownCluster(supervisor, folder),
@@ -89,6 +85,7 @@ export function createObserverParts(
     platform.dial,
   );
   const tape = createTape(platform.recordings, options.history, { judge, recorder });
+  const concealment: Concealment = new Concealment({ recorder, tape, reads });
   if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder, supervisor);
   const listener = pictureListener({ recorder, tracker: faults, clients });
   events.on('process', listener.onProcess);
@@ -116,7 +113,29 @@ export function createObserverParts(
   events.on('process', (process) => requests.takeProcess(process));
   const stored = losses.read();
   if (stored?.clusterId === folder.clusterId) faults.step({ type: 'restored', ...stored });
-  return { recorder, judge, tape, clients, losses, faults, writes, requests };
+  return { recorder, judge, tape, concealment, clients, losses, faults, writes, requests };
+}
+
+/** Returns the reads with which a tracker finds the end of a failover and checks the acknowledged writes. */
+function trackerReads(
+  profile: EngineProfile,
+  { recorder, supervisor, client }: { recorder: Recorder; supervisor: Supervisor; client: () => Client },
+): TrackerReads {
+  const probe = new FailoverProbe({
+    profile,
+    read: (key, deadlineMs) => recorder.ownRead(client().get(key, { deadlineMs })),
+    view: () => recorder.view(),
+    now: wallClockMs,
+  });
+  return {
+    probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
+    createLedger: () => (profile.replyIndex === 'index' ? new WriteLedger() : new KeyLedger()),
+    readBack: (readBack) =>
+      performReadBack(readBack, {
+        get: (key) => client().get(key),
+        openLog: () => confirmLeader(client(), recorder, supervisor),
+      }),
+  };
 }
 
 /** Call this before the recorder receives the same events, so that its view still has the leader. */

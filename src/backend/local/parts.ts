@@ -64,6 +64,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   typed: { after: ({ typed }) => typed.forget() },
   events: {},
   losses: {},
+  concealment: { before: ({ concealment }) => concealment.end() },
   supervisor: {},
   panelConsole: {},
   keys: { between: ({ keys }) => keys.reset() },
@@ -125,6 +126,7 @@ export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<v
   await Promise.race([lessonEnds, sleep(LESSON_ENDS_MS_MAX, { ref: false })]);
   await parts.supervisor.stopAll();
   parts.recorder.close();
+  parts.concealment.close();
   await parts.tape.close();
   await folder.close();
 }

@@ -29,9 +29,10 @@ const NO_NEWS_MS = SAMPLE_INTERVAL_MS + 100;
 /** Events and samples of one batch; a window cannot tell more apart in a frame, and the feed keeps no more. */
 export const BATCH_EVENTS_MAX = 500;
 
+/** A recorder that `continues` the view of another one takes no samples, and receives those of the other. */
+type Origin = { clusterId: string; processes: readonly ProcessView[] } | { continues: ClusterView };
+
 export interface RecorderOptions {
-  clusterId: string;
-  processes: readonly ProcessView[];
   /** Milliseconds since the epoch. */
   now: () => number;
   /** The longest time for which an event waits for its batch. The default is one frame. */
@@ -49,6 +50,12 @@ export interface Reviewer {
   review(view: ClusterView, items: readonly ClusterItem[]): void;
 }
 
+/** A second recorder that serves the windows. `take` receives each item that is added to the first. */
+interface Diversion {
+  recorder: Recorder;
+  take(item: ClusterItem): void;
+}
+
 export class Recorder {
   reviewer: Reviewer | undefined;
   readonly windows = new WindowQueue();
@@ -60,6 +67,7 @@ export class Recorder {
   readonly #listeners = new Set<(batch: ClusterBatch) => void>();
   /** Not null while the windows receive no batches: their view, and the resets that have happened meanwhile. */
   #held: { view: ClusterView; resets: ClusterItem[] } | null = null;
+  #diversion: (Diversion & { unsubscribe: () => void }) | null = null;
   #view: ClusterView;
   #items: ClusterItem[] = [];
   /** The batch that is being built, whose items the view already has. Null between two flushes. */
@@ -68,14 +76,15 @@ export class Recorder {
   #dropped = 0;
   #frameTimer: Timer | null = null;
   #frameDelayMs = 0;
-  readonly #sampleTimer: Timer;
+  readonly #sampleTimer: Timer | null;
 
-  constructor({ clusterId, processes, now, frameMs = FRAME_MS, completeSample }: RecorderOptions) {
+  constructor({ now, frameMs = FRAME_MS, completeSample, ...origin }: RecorderOptions & Origin) {
     this.#frameMs = frameMs;
     this.#completeSample = completeSample ?? ((sample) => sample);
     this.#now = now;
-    this.#view = initialView({ clusterId, at: now(), processes });
-    this.#sampleTimer = unref(setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS));
+    this.#view = 'continues' in origin ? origin.continues : initialView({ ...origin, at: now() });
+    this.#sampleTimer =
+      'continues' in origin ? null : unref(setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS));
   }
 
   /** Up to date with everything that was added. */
@@ -109,7 +118,30 @@ export class Recorder {
 
   /** Returns the view that the windows have. It differs from `view()` between `hold` and `release`. */
   windowView(): ClusterView {
-    return this.#held?.view ?? this.view();
+    return this.#held?.view ?? this.disclosedView();
+  }
+
+  /** Returns the current view that the user may see. It differs from `view()` during a diversion. */
+  disclosedView(): ClusterView {
+    return (this.#diversion?.recorder ?? this).view();
+  }
+
+  /** Serves the windows from another recorder, whose sequence must continue this one's. */
+  divert(diversion: Diversion): void {
+    this.#sendView(diversion.recorder.view(), []);
+    const unsubscribe = diversion.recorder.subscribeWindow((batch) => this.windows.send(batch));
+    this.#diversion = { ...diversion, unsubscribe };
+  }
+
+  /** Sends the current view to the windows, and resumes their batches. */
+  endDiversion(): void {
+    if (this.#diversion === null) return;
+    const view = this.view();
+    const sequence = this.disclosedView().sequence + 1;
+    this.#diversion.unsubscribe();
+    this.#diversion = null;
+    this.#view = { ...view, sequence };
+    this.#sendView(this.#view, []);
   }
 
   /** Stops the batches to the windows until `release`. The windows keep their view, or receive `shown` instead. */
@@ -135,6 +167,7 @@ export class Recorder {
   }
 
   add(said: ClusterItem): void {
+    this.#diversion?.take(said);
     const item = said.type === 'event' ? { ...said, event: inTime(said.event, this.#now()) } : said;
     if (item.type === 'status') this.#sampler.status(item.status);
     // The account of faults needs every change.
@@ -221,13 +254,13 @@ export class Recorder {
     this.#eventsCount = 0;
     const hasNews = this.#frameDelayMs < ROUTINE_MS;
     if (this.#held !== null) this.#held.resets.push(...batch.items.filter(({ type }) => type === 'cluster'));
-    else this.windows.send(hasNews ? batch : withLastStatuses(batch));
+    else if (this.#diversion === null) this.windows.send(hasNews ? batch : withLastStatuses(batch));
     // A subscriber may flush again, so the windows come first. A window reloads its view if a batch is out of order.
     for (const listener of [...this.#listeners]) listener(batch);
   }
 
   close(): void {
-    clearInterval(this.#sampleTimer);
+    if (this.#sampleTimer !== null) clearInterval(this.#sampleTimer);
     this.flush();
     this.#listeners.clear();
     this.windows.close();

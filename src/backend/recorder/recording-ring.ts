@@ -78,6 +78,8 @@ export interface TapeRingOptions {
   onLine?: (line: TapeLine, at: number) => void;
   limits?: Partial<TapeLimits> | undefined;
   external?: ExternalLines;
+  /** The outline of another ring, which has the time before this one. */
+  earlierOutline?: Outline;
 }
 
 export class TapeRing {
@@ -112,7 +114,10 @@ export class TapeRing {
       continues: true,
     };
     this.#writer = new TapeWriter(startedAt);
-    this.#outline = OutlineBuilder.from(view, startedAt);
+    const { earlierOutline } = options;
+    this.#outline = earlierOutline
+      ? new OutlineBuilder(earlierOutline)
+      : OutlineBuilder.from(view, startedAt);
     this.#disk = options.storage.clear().catch((error: unknown) => this.#trouble(error));
     this.#begin(view);
   }
@@ -144,10 +149,15 @@ export class TapeRing {
     // The reports that a stall has delayed belong in the file that covers their time.
     const isDue = batch.at - current.from >= fileMs && batch.at - this.#stallEndedAt >= CLOCKS_APART_MS;
     if (current.size - current.pictureSize < fileBytes && !isDue) return;
+    this.beginFile(view);
+    this.#forget(batch.at, view);
+  }
+
+  /** Stores the current file and begins the next. Returns the Unix time in milliseconds at which that begins. */
+  beginFile(view: ClusterView): number {
     // Also what the disk did not take before.
     for (const file of this.#all) if (file.text !== null) this.#store(file);
-    this.#begin(view);
-    this.#forget(batch.at, view);
+    return this.#begin(view).from;
   }
 
   outline(): Outline {
@@ -183,7 +193,7 @@ export class TapeRing {
     return [...this.#evidence, ...this.#files].sort((left, right) => left.from - right.from);
   }
 
-  #begin(view: ClusterView): void {
+  #begin(view: ClusterView): TapeFile {
     this.#number += 1;
     const name = `${String(this.#number).padStart(6, '0')}.tape.jsonl`;
     const from = this.#options.now();
@@ -201,6 +211,7 @@ export class TapeRing {
     const underWay = this.#options.external?.underWay();
     this.#add(file, { ...this.#writer.frame({ ...view, at: file.from }), ...(underWay && { underWay }) });
     file.pictureSize = file.size;
+    return file;
   }
 
   #tell(file: TapeFile, line: TapeLine): void {

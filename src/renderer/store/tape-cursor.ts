@@ -115,7 +115,11 @@ export class TapeCursor {
     this.#host = host;
     this.#unsubscribes = [
       feed.onLiveItems((items) => this.#goOn(items)),
-      feed.onMissed(() => void this.loadOutline()),
+      feed.onMissed(() => {
+        // The reveal of a hidden cause replaces a part of the recording.
+        this.#recorded.forget();
+        void this.loadOutline();
+      }),
     ];
     void this.loadOutline();
   }

@@ -18,19 +18,36 @@ import { stateObstacle } from './state-obstacle.ts';
 
 export interface Refusal {
   /** `UNSUPPORTED`: the command never works on this cluster, so its control is absent. Other codes disable it. */
-  code: 'UNSUPPORTED' | 'REPLAY' | 'STEP_MODE' | 'WRONG_STATE' | 'NOTHING_HELD' | 'TEST_RUNNING';
+  code:
+    | 'UNSUPPORTED'
+    | 'REPLAY'
+    | 'STEP_MODE'
+    | 'WRONG_STATE'
+    | 'NOTHING_HELD'
+    | 'TEST_RUNNING'
+    | 'CAUSE_HIDDEN';
   reason: string;
 }
 
 export const NOT_WHEN_ATTACHED = 'This action is not available on an attached cluster.';
 export const IN_REPLAY = 'The window shows a replay. Press Esc to return to the live cluster.';
+export const CAUSE_IS_HIDDEN =
+  'This is not available while the lesson hides the cause. Answer or skip its question first.';
+
+const LOAD_COMMANDS: readonly ConsoleCommand['type'][] = ['load', 'loadDemo', 'loadStop'];
 
 /** Returns null if the backend accepts the command in the state that `view` shows. */
 export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView): Refusal | null {
   if (mode.isAutoplay && COMMAND_TABLE[command.type].isLockedInAutoplay)
     return { code: 'UNSUPPORTED', reason: NOT_IN_AUTOPLAY };
-  const obstacle = modeRefusalOf(command, mode) ?? stateObstacle(command, mode, view);
+  const obstacle =
+    modeRefusalOf(command, mode) ?? concealmentRefusal(command, view) ?? stateObstacle(command, mode, view);
   return typeof obstacle === 'string' ? { code: 'WRONG_STATE', reason: obstacle } : obstacle;
+}
+
+function concealmentRefusal({ type }: ConsoleCommand, { isConcealed }: ClusterView): Refusal | null {
+  const isAllowed = !isConcealed || COMMAND_TABLE[type].isClient || LOAD_COMMANDS.includes(type);
+  return isAllowed ? null : { code: 'CAUSE_HIDDEN', reason: CAUSE_IS_HIDDEN };
 }
 
 /** The part of `refusalOf` that also applies to the stored lines of lessons and links. */

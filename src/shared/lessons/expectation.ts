@@ -13,6 +13,7 @@ import { isExpectedReply, normalizeSpaces, STORES_PATTERN, unquote } from './exp
 import { describeReply, type Reply, repliesIn } from './replies.ts';
 import { SPEED_EXPECTATIONS } from './speed-expectations.ts';
 import { type Condition, STATE_EXPECTATIONS } from './state-expectations.ts';
+import { alarmWords, SYMPTOM_EXPECTATIONS } from './symptom-expectations.ts';
 
 export interface Expectation {
   /** As it was written. */
@@ -56,8 +57,8 @@ export interface Observation extends ClientReplies {
   view: ClusterView;
   /** Milliseconds since 1970. */
   now: number;
-  /** When its commands began and when they were done, and who led in which term before. */
-  since: { from: number; at: number; leader: NodeId | null; term: number };
+  /** When its commands began and when they were done, and who led in which term before. `nodes` are those after the commands. */
+  since: { from: number; at: number; leader: NodeId | null; term: number; nodes?: ClusterView['nodes'] };
   /** Who led before the present leader; null when nobody did in this lesson. */
   former: NodeId | null;
   /** The node that was added last; without one the highest id. */
@@ -234,12 +235,7 @@ export const EXPECTATIONS: readonly Kind[] = [
     pattern: new RegExp(`^alarm (${ALARMS.join('|')})(?: on n(\\d+))?$`),
     label: ([, alarm, id]) => `${id === undefined ? 'A node' : `n${id}`} raises the ${alarm} alarm`,
     holds: ({ view }, [, alarm, id]) => alarmed(view, alarm as Alarm, id).length > 0,
-    instead: ({ view }) => {
-      const alarms = view.nodes.flatMap(({ status }) =>
-        (status?.alarms ?? []).map((alarm) => `${alarm} on n${status?.nodeId}`),
-      );
-      return alarms.length === 0 ? 'no alarm is active' : `active alarms: ${alarms.join(', ')}`;
-    },
+    instead: ({ view }) => alarmWords(view),
   },
   {
     example: 'damage found',
@@ -318,6 +314,7 @@ export const EXPECTATIONS: readonly Kind[] = [
     ...NO_PROBLEM,
   },
   ...SPEED_EXPECTATIONS,
+  ...SYMPTOM_EXPECTATIONS,
   ...STATE_EXPECTATIONS,
   ...CLIENT_EXPECTATIONS,
 ];

@@ -23,6 +23,7 @@ export const STEP_FIELDS = [
   'ask',
   ...QUESTION_FIELDS,
   'do',
+  'hidden',
   'background',
   'pending',
   'goal',

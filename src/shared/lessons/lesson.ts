@@ -71,6 +71,8 @@ export interface Step {
   question: Question | null;
   /** Console lines, one after the other. */
   do: readonly string[];
+  /** The window shows only the symptoms, from the step's commands until the question of a later step is answered. */
+  hidden?: true;
   /** The positions in `do`, from 1, of the commands whose replies are awaited only after the step's other commands. */
   background?: readonly number[];
   /** The named clients whose last command in `do` stays pending after the step. */

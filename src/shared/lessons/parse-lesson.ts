@@ -16,6 +16,7 @@ import { upgradeLesson } from '../legacy/lesson-v1.ts';
 import { ABOUT_CLIENT } from './client-expectations.ts';
 import { parseExpectation } from './expectation.ts';
 import { forbiddenCommand } from './forbidden-commands.ts';
+import { hiddenStepError } from './hidden-steps.ts';
 import { type Challenge, LESSON_FORMAT, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
 import { CHALLENGE_FIELDS, LESSON_FIELDS, QUESTION_FIELDS, STEP_FIELDS } from './lesson-fields.ts';
 import { LessonError, parseYaml } from './lesson-yaml.ts';
@@ -85,7 +86,7 @@ class Reader {
         `"${timing}" has no effect in a sandbox, where time is stopped. Remove it and use the timeout command`,
       );
     const nodes = this.#whole(map, 'nodes', [this.#isSandbox ? SANDBOX_NODES_MIN : 1, NODES_MAX]) ?? 3;
-    return {
+    const lesson: Lesson = {
       format: this.#format,
       title: this.#text(map, 'title') ?? this.#refuse(map, 'a lesson needs a "title"'),
       about: this.#text(map, 'about') ?? '',
@@ -102,6 +103,9 @@ class Reader {
       }),
       steps: isSeq(steps) ? steps.items.map((item) => this.#step(item)) : [],
     };
+    const misuse = hiddenStepError(lesson);
+    if (misuse !== null) this.#refuse(steps.items[misuse.position] as Place, misuse.message);
+    return lesson;
   }
 
   #timeouts(value: unknown, nodes: number): Lesson['timeouts'] {
@@ -145,6 +149,7 @@ class Reader {
       );
     return {
       ...step,
+      ...(this.#flag(map, 'hidden') && { hidden: true }),
       ...(map.has('background') && { background: this.#background(map, does.length) }),
       ...(map.has('pending') && { pending: this.#pending(map, does) }),
       ...(happened !== null && { happened }),

@@ -82,6 +82,9 @@ export interface LessonReader {
   choose(stall: LessonStall): Promise<StallChoice>;
   /** Withdraws an open offer, whose promise then rejects. */
   withdraw(): void;
+  /** Called before the commands of a hidden step, and when the reader has left the question that reveals them. */
+  conceal?(): void;
+  reveal?(): void;
   /** Called when the lesson's client pauses because the reader is away, and when it resumes. */
   noteClientPause?(isPaused: boolean): void;
 }

@@ -2,6 +2,7 @@
 import { DETAIL_PARTS, LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
 import { ruleLine } from '../console/commands/rule.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
+import { concealedSteps } from './hidden-steps.ts';
 import type { Challenge, Lesson, Question, Step } from './lesson.ts';
 
 /** `step` counts from 1. */
@@ -21,6 +22,8 @@ export type Instruction = { step: number } & (
       history?: Step['history'];
     }
   | { type: 'challenge'; challenge: Challenge; expect: readonly string[]; expression?: string }
+  /** These enclose the time in which the window shows only the symptoms of a hidden step. */
+  | { type: 'conceal' | 'reveal' }
   /** `pause` shows a result that would otherwise be replaced unseen. */
   | { type: 'answer' | 'pause' | 'end' }
   /** These follow a challenge. `resume` puts the sandbox into the state after the solution. */
@@ -70,10 +73,10 @@ export function scriptOf({ steps }: Lesson): Script {
     isQuestionOpen = false;
   };
   const lastActive = steps.findLastIndex((each) => each.do.length + each.expect.length > 0) + 1;
-  for (const [
-    position,
-    { show, say, question, do: lines, background, pending, challenge, expect, happened, introduce, history },
-  ] of steps.entries()) {
+  const concealed = concealedSteps(steps);
+  for (const [position, each] of steps.entries()) {
+    const { show, say, question, do: lines, background, pending, challenge, expect } = each;
+    const { hidden, happened, introduce, history } = each;
     const step = position + 1;
     const isActive = lines.length + expect.length > 0;
     // The drawing of an earlier write could reveal the answer.
@@ -85,7 +88,9 @@ export function scriptOf({ steps }: Lesson): Script {
       answer(step);
       add({ step, type: 'ask', question });
       isQuestionOpen = true;
+      if (concealed.some((other) => other === steps[position - 1])) add({ step, type: 'reveal' });
     }
+    if (hidden) add({ step, type: 'conceal' });
     if (showsAfterQuestion) add({ step, type: 'show', view: show });
     if (challenge?.rule) {
       const edit = challengeEdit({ steps }, step);
@@ -149,11 +154,12 @@ export function hiddenAt(script: Script, position: number): { hidden?: LessonPar
   return { hidden: LESSON_PARTS.filter((part) => !shown.includes(part)) };
 }
 
-/** The commands between the stop at `position` and the next one. */
+/** The commands between the stop at `position` and the next one, unless they are hidden. */
 export function upcomingCommands(script: Script, position: number): string[] {
   const rest = script.slice(position + 1);
+  const end = rest.findIndex((instruction) => isStop(instruction) || instruction.type === 'conceal');
   return rest
-    .slice(0, rest.findIndex(isStop))
+    .slice(0, end)
     .flatMap((instruction) => (instruction.type === 'act' && !instruction.isSetup ? instruction.lines : []));
 }
 

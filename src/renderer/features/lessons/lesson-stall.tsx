@@ -31,6 +31,14 @@ function describe(stall: LessonStall): { title: string; details: readonly string
         details: [stall.error],
         advice: 'Retry runs the command again. Skip continues without it.',
       };
+    case 'hidden':
+      return {
+        title: stall.isWaiting
+          ? 'This step is taking longer than expected'
+          : 'This step had an unexpected result',
+        details: ['The details would reveal the cause, so they are hidden.'],
+        advice: stall.isWaiting ? waiting : 'Retry tries again. Skip continues, but the symptoms may differ.',
+      };
     case 'expectations':
       return {
         title: stall.isWaiting

@@ -4,8 +4,9 @@ import { choiceText, isCorrectChoice } from '../../../analysis/model/choice.ts';
 import type { LessonPrompt, LessonView } from '../../../analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { useActions, useMode } from '../../hooks/panel-context.tsx';
+import { useActions, useMode, useView } from '../../hooks/panel-context.tsx';
 import { comparedStates } from '../../model/text/sandbox-rules.ts';
+import { HiddenCommands, ReplayCause } from './hidden-cause.tsx';
 import { Challenge } from './lesson-challenge.tsx';
 import { Comparison } from './lesson-comparison.tsx';
 import { Ending } from './lesson-ending.tsx';
@@ -72,6 +73,7 @@ function OwnClusterOffer({ effect }: { effect: string }) {
 }
 
 function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: LessonView; steps: Steps }) {
+  const isConcealed = useView((view) => view.isConcealed);
   switch (prompt.kind) {
     case 'next':
       return prompt.text === null ? null : (
@@ -84,13 +86,18 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
         <>
           <Part label="Note">
             <Prose>{prompt.text}</Prose>
+            {prompt.hiddenCommands && <HiddenCommands lines={prompt.hiddenCommands} />}
           </Part>
           {prompt.ownClusterOffer === undefined ? null : <OwnClusterOffer effect={prompt.ownClusterOffer} />}
         </>
       );
     case 'question':
       return (
-        <Part label={prompt.multiple ? 'Choose all that apply, then Continue' : 'Predict'}>
+        <Part
+          label={
+            prompt.multiple ? 'Choose all that apply, then Continue' : isConcealed ? 'Diagnose' : 'Predict'
+          }
+        >
           {lesson.answering?.isChanged ? (
             <Prose className="text-warn">
               The lesson has changed since you answered it.{' '}
@@ -116,7 +123,7 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
         </Part>
       );
     case 'answer':
-      return <Answer prompt={prompt} />;
+      return <Answer prompt={prompt} causeAt={lesson.causeAt} />;
     case 'comparison':
       return <Comparison prompt={prompt} />;
     case 'end':
@@ -126,7 +133,12 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
   }
 }
 
-function Answer({ prompt }: { prompt: Extract<LessonPrompt, { kind: 'answer' }> }) {
+interface AnswerProps {
+  prompt: Extract<LessonPrompt, { kind: 'answer' }>;
+  causeAt: LessonView['causeAt'];
+}
+
+function Answer({ prompt, causeAt }: AnswerProps) {
   const { ask, options, chosen, correct, because } = prompt;
   const isCorrect = isCorrectChoice(chosen, correct);
   const label = chosen === null ? 'The answer' : isCorrect ? 'Correct' : 'Not quite';
@@ -142,6 +154,7 @@ function Answer({ prompt }: { prompt: Extract<LessonPrompt, { kind: 'answer' }> 
         {isCorrect ? null : <small>The answer is</small>} {choiceText(correct, options)}
       </Prose>
       <Prose>{because}</Prose>
+      {causeAt === undefined ? null : <ReplayCause at={causeAt} />}
     </Part>
   );
 }

@@ -4,6 +4,7 @@ import { Popover } from 'radix-ui';
 import { useState } from 'react';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
 import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
+import { CAUSE_IS_HIDDEN } from '../../../shared/console/refusal.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { useView } from '../../hooks/panel-context.tsx';
@@ -13,12 +14,13 @@ const TimingForm = deferred('TimingForm');
 export function TimingControl() {
   const [isOpen, setOpen] = useState(false);
   const isStepping = useView(({ step }) => step !== undefined);
+  const isConcealed = useView((view) => view.isConcealed === true);
   // The form starts again from the cluster's settings whenever they change.
   const formKey = useView((view) => `${paceOf(view)} ${describeTiming(timingOf(view))}`);
   return (
-    <Popover.Root open={isOpen} onOpenChange={setOpen}>
+    <Popover.Root open={isOpen && !isConcealed} onOpenChange={setOpen}>
       <Popover.Trigger asChild>
-        <Button data-testid="timing">
+        <Button data-testid="timing" disabled={isConcealed} title={isConcealed ? CAUSE_IS_HIDDEN : undefined}>
           Timing {isStepping ? <span className="timing-label">Step</span> : <TimingLabel />}
           <ChevronDown size={13} />
         </Button>

@@ -94,7 +94,7 @@ it('names a fault from outside, and does not expect its failover', async () => {
   expect(await draft()).toEqual({
     lines: ['set color blue'],
     electing: [],
-    omitted: [`n${leader} exited without a command`],
+    omitted: [`n${leader} exited unexpectedly`],
   });
 });
 

@@ -66,6 +66,17 @@ it('a file that would take minutes is refused at once', () => {
   expect(() => parseLesson(`title: x # ${'-'.repeat(100_000)}`)).toThrow('at most 100,000 characters');
 });
 
+it.each([
+  ['format: 3', '{ hidden: true, do: kill n1 }, ASK', 'needs "format: 4"'],
+  ['format: 4\nsandbox: paper', '{ hidden: true, do: kill n1 }, ASK', 'only on real nodes'],
+  ['format: 4', '{ hidden: true, say: Hello }, ASK', 'needs "do"'],
+  ['format: 4', '{ hidden: true, do: step on }, ASK', 'cannot use step mode'],
+  ['format: 4', 'ASK, { hidden: true, do: kill n1 }', 'needs a later step with "ask"'],
+])('rejects a hidden step with %j and the steps %s', (head, steps, message) => {
+  const ask = '{ ask: Why?, options: [A, B], answer: 1, because: So. }';
+  expect(() => parseLesson(`title: x\n${head}\nsteps: [${steps.replace('ASK', ask)}]`)).toThrow(message);
+});
+
 describe('a file that makes no sense is refused with its place and the way out', () => {
   const step = (text: string) => `title: x\nsteps:\n  - ${text}`;
   it.each([
