@@ -76,8 +76,8 @@ export function restoreExactTimes(fields: Fields, sourceOf: (name: string) => st
     const value = fields[name];
     if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) continue;
     if (nameOf(name) !== 'time' && !OTHER_TIME_FIELDS.includes(name)) continue;
-    const source = sourceOf(name) ?? '';
-    if (Number.isFinite(value) && /^-?\d+$/.test(source)) fields[name] = BigInt(source);
+    const [, digits] = /^(-?\d+)(?:\.0+)?$/.exec(sourceOf(name) ?? '') ?? [];
+    if (Number.isFinite(value) && digits !== undefined) fields[name] = BigInt(digits);
   }
   return fields;
 }

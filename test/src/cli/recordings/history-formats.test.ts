@@ -310,6 +310,7 @@ describe('equal and nearly equal times', () => {
   test.each([
     ['JSON', asJson('time')],
     ['JSON with "ts"', asJson('ts')],
+    ['JSON with a decimal point', (lines) => asJson('time')(lines).map((row) => row.replace(/}$/, '.0}'))],
     ['a JSON array', (lines) => [`[${asJson('time')(lines).join(',\n')}]`]],
     ['EDN', asEdn('')],
     ['EDN with big integers', asEdn('N')],
