@@ -102,7 +102,7 @@ test.each([
   [4, 'heal', []],
 ])('in a lesson of format %i, "%s" leaves the faults %j', (format, line, expected) =>
   onCluster(async () => {
-    const text = `title: Faults\nformat: ${format}\nisolated: true\nsteps:\n  - do: [fill n2, slow n2 n1 10, ${line}]\n  - say: Done.`;
+    const text = `title: Faults\nformat: ${format}\nsteps:\n  - do: [fill n2, slow n2 n1 10, ${line}]\n  - say: Done.`;
     await host.call('lesson:start', { onOwnCluster: true, text });
     await host.call('lesson:next', {});
     await sleep(3000);
