@@ -30,6 +30,8 @@ import {
 const STARTS_APART_MS = 5000;
 /** Nodes that exit or pause without an action within this time of each other belong to one episode. */
 const TOGETHER_MS = 500;
+/** A node notices a broken connection within this time, because its probes remain unanswered. */
+const NOTICED_MS_MAX = 5000;
 
 type NodeItem = FeedItem & { source: 'node' };
 type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
@@ -97,7 +99,8 @@ export class FeedReader {
         this.#effectOf(item) ??
         this.#faultOfAlarm(item) ??
         this.#reconnectionOf(item) ??
-        nearestDraft(item, this.#all);
+        nearestDraft(item, this.#all) ??
+        this.#disconnectionOf(item);
       (home ?? this.#ownEpisode(item)).items.push(item);
     }
     return this.#all.filter(({ items }) => items.length > 0);
@@ -304,14 +307,27 @@ export class FeedReader {
         'peer' in other.event &&
         other.event.peer === peer,
     );
+    return this.#interruptionsOf(nodeId, peer).findLast(
+      ({ from, to }) => from <= at && (previous?.at ?? from) <= (to ?? Infinity) + NOTICED_MS_MAX,
+    );
+  }
+
+  /** A connection can close as soon as a node is asked to stop, and can be found broken after the node is back. */
+  #disconnectionOf(item: FeedItem): Draft | undefined {
+    if (item.source !== 'node' || item.event.type !== 'peerDisconnected') return undefined;
+    return this.#interruptionsOf(item.nodeId, item.event.peer).findLast(
+      ({ items, to }) =>
+        items.some(({ at }) => at <= item.at) && item.at <= (to ?? Infinity) + NOTICED_MS_MAX,
+    );
+  }
+
+  /** Returns the outages and link faults that have affected the link between two nodes, oldest first. */
+  #interruptionsOf(nodeId: NodeId, peer: NodeId): Draft[] {
     const isOnLink = (part: FaultPart): boolean => involves(part, nodeId) && involves(part, peer);
     return [
       ...this.#outages.filter(({ nodes }) => nodes.has(nodeId) || nodes.has(peer)),
       ...this.#faults.filter(({ parts }) => parts.some(isOnLink)),
-    ]
-      .filter(({ from, to }) => from <= at && (previous?.at ?? from) <= (to ?? Infinity))
-      .sort((left, right) => left.from - right.from)
-      .at(-1);
+    ].sort((left, right) => left.from - right.from);
   }
 
   /** An alarm about a disk belongs to the fault on that disk, whatever else is nearer in time. */
