@@ -1,6 +1,6 @@
 // The first screen: the window introduces itself, and omits the controls that examine a failover.
 import { createContext, useContext, useState } from 'react';
-import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { hasBeenUsed } from '../model/cluster/first-use.ts';
 import { useInterface, useMode, useView } from './panel-context.tsx';
 
 /** The workspace provides the result of `useIsUntouched`. */
@@ -19,15 +19,4 @@ export function useIsUntouched(): boolean {
   const [wasTouched, setTouched] = useState(isTouched);
   if (isTouched && !wasTouched) setTouched(true);
   return !wasTouched;
-}
-
-/** A fault or a failover that no action has caused counts too. */
-function hasBeenUsed({ experiment, faultResult, lesson, writes = [], feed }: ClusterView): boolean {
-  return (
-    experiment !== null ||
-    faultResult !== undefined ||
-    lesson !== null ||
-    writes.length > 0 ||
-    feed.some(({ source }) => source === 'action' || source === 'userAction')
-  );
 }

@@ -4,6 +4,7 @@ import { assess } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, isExperimentRunning } from '../../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
+import { hasBeenUsed } from '../../model/cluster/first-use.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -23,6 +24,8 @@ export interface CauseText {
   incident?: FaultResult;
   notes?: readonly string[];
 }
+
+const INVITATION = 'Choose Kill leader to watch an election and verify that no acknowledged write is lost.';
 
 const advice = (headline: string, ...story: string[]): CauseText => ({ kind: 'advice', headline, story });
 
@@ -78,11 +81,9 @@ function adviceOf(view: ClusterView): CauseText {
   const headline = `${capitalized(describeProblems(view)[0] ?? normal)}.`;
   const damage = damageNow(view);
   if (phase === 'blocked' || loss !== null || damage.length > 0) return advice(headline, ...damage);
-  if (view.lesson?.ended === null) return advice(headline);
+  if (view.lesson !== null) return advice(headline);
   if (isExperimentRunning(view)) return advice(headline, 'The failover test is still running.');
-  return advice(
-    headline,
-    killLeaderRefusal(view) ??
-      'Choose Kill leader to watch an election and verify that no acknowledged write is lost.',
-  );
+  const refusal = killLeaderRefusal(view);
+  if (refusal !== null) return advice(headline, refusal);
+  return hasBeenUsed(view) ? advice(headline) : advice(headline, INVITATION);
 }

@@ -95,13 +95,17 @@ function effectOf(result: IncidentStatus, view: ClusterView, hasOneCause: boolea
     return `${nodeName(fault.nodeId)} aborted a snapshot and kept its log.`;
   if (fault && forecastCatchUp(view, fault.nodeId)?.source === 'snapshot')
     return `${nodeName(fault.nodeId)} will need a snapshot.`;
-  const isBehind =
-    fault !== undefined &&
-    result.observations.some(
-      ({ kind, nodeId, at }) => kind === 'lagging' && nodeId === fault.nodeId && at >= fault.at,
-    );
-  if (isBehind) return `${nodeName(fault.nodeId)} fell behind.`;
+  const behind = nodesBehind(result);
+  if (behind.length > 0) return `${subject(behind, 'fell behind')}.`;
   return `${name} is ${election ? '' : 'still '}the leader.`;
+}
+
+/** Returns the nodes that have lagged since an active fault of theirs began. */
+function nodesBehind({ activeFaults, observations }: IncidentStatus): NodeId[] {
+  return observations
+    .filter(({ kind }) => kind === 'lagging')
+    .filter(({ nodeId, at }) => activeFaults.some((fault) => fault.nodeId === nodeId && fault.at <= at))
+    .map(({ nodeId }) => nodeId);
 }
 
 /** Names each fault once, however often it was repeated. A failover has no known fault to name. */

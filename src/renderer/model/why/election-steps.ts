@@ -187,7 +187,7 @@ function inVainWords(name: string, answers: readonly Answer[]): string {
   if (lost.length > 0)
     return `The ${lost.length === 1 ? 'response' : 'responses'} from ${listed(lost)} ${lost.length === 1 ? 'was' : 'were'} lost on a cut link`;
   const delayMs = Math.max(...granted.map((answer) => answer.delayMs));
-  if (delayMs < SOON_MS) return `These votes were not a majority, or did not reach ${name} in time`;
+  if (delayMs < SOON_MS) return `${name} timed out before the responses of a majority had reached it`;
   return `${name} timed out: a slow link delayed the request and the response by ${spanWords(delayMs)}`;
 }
 

@@ -316,12 +316,16 @@ test.each(['electing', 'checking'])(
 );
 
 test.each([
-  ['electing', 'The failover test is still running.'],
-  ['checking', 'The failover test is still running.'],
-  ['done', 'Choose Kill leader to watch an election and verify that no acknowledged write is lost.'],
-])('after a result is dismissed in the stage "%s", the advice is "%s"', (stage, advice) => {
+  ['electing', ['The failover test is still running.']],
+  ['checking', ['The failover test is still running.']],
+  ['done', []],
+])('after a result is dismissed in the stage "%s", the advice is %j', (stage, story) => {
   const view = viewAfter(killLeaderAt(stage), ended([KILL], WON, ...BACK));
-  expect(stripOf(view, stripOf(view).key)).toMatchObject({ kind: 'advice', story: [advice] });
+  expect(stripOf(view, stripOf(view).key)).toMatchObject({ kind: 'advice', story });
+});
+
+test('the advice to kill the leader appears before the first action', () => {
+  expect(stripOf(viewAfter()).story).toEqual([expect.stringContaining('Choose Kill leader')]);
 });
 
 test('Kill leader does not show the verdicts of an earlier incident', () => {
