@@ -2,10 +2,8 @@
 import { flushSync } from 'react-dom';
 import { toast } from 'sonner';
 import { saveFile, timedName } from '../actions/files.ts';
-import { canvasScale, resolvedColour } from '../hooks/use-canvas.ts';
-
-/** An image has this many pixels for each pixel of the screen, in both directions. */
-const IMAGE_SCALE = 2;
+import { resolvedColour } from '../hooks/use-canvas.ts';
+import { IMAGE_SCALE, imagedElement } from '../hooks/use-imaged-element.ts';
 
 export interface ImageSource {
   name: string;
@@ -46,7 +44,7 @@ async function renderImage(element: HTMLElement): Promise<Blob> {
   if (element.offsetHeight === 0) throw new Error('This part is no longer in the window.');
   const { width, height } = element.getBoundingClientRect();
   const zoom = element.currentCSSZoom || 1;
-  flushSync(() => canvasScale.setState(IMAGE_SCALE));
+  flushSync(() => imagedElement.setState(element, true));
   try {
     return await domToBlob(element, {
       width,
@@ -59,6 +57,6 @@ async function renderImage(element: HTMLElement): Promise<Blob> {
       features: { restoreScrollPosition: true },
     });
   } finally {
-    canvasScale.setState(1);
+    imagedElement.setState(null, true);
   }
 }

@@ -1,16 +1,13 @@
 // A canvas that is painted anew with each render, in CSS pixels and in the colours of the theme.
 import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
-import { createStore, useStore } from 'zustand';
 import type { Size } from '../model/cluster/topology-layout.ts';
 import { useForcedColors } from './media-queries.ts';
 import { useTheme } from './theme.ts';
+import { IMAGE_SCALE, useImagedElement } from './use-imaged-element.ts';
 import { subscribeToResize } from './use-layout.ts';
 
 /** The font of all texts on canvases. */
 export const CANVAS_FONT = '"Inter Variable", "Segoe UI", system-ui, sans-serif';
-
-/** Multiplies the resolution of all canvases. It is above 1 while an image of the window is rendered. */
-export const canvasScale = createStore<number>(() => 1);
 
 /** `colour`: the value of a name of tokens.css. */
 type Paint = (brush: CanvasRenderingContext2D, colour: (token: string) => string) => void;
@@ -18,7 +15,7 @@ type Paint = (brush: CanvasRenderingContext2D, colour: (token: string) => string
 export function useCanvas({ width, height }: Size, paint: Paint) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const theme = useTheme();
-  const scale = useStore(canvasScale);
+  const scale = useImagedElement() === null ? 1 : IMAGE_SCALE;
   const isForced = useForcedColors();
   // In Present, resizing the window changes the zoom, and may leave the size in CSS pixels as it is.
   useSyncExternalStore(subscribeToResize, () => window.innerWidth * window.innerHeight);

@@ -4,6 +4,7 @@ import { Fragment, type MouseEvent, useState } from 'react';
 import { Curve, Surface } from 'recharts';
 import { PointerLine } from '../../components/pointer-line.tsx';
 import { usePanel } from '../../hooks/panel-context.tsx';
+import { useImagedElement } from '../../hooks/use-imaged-element.ts';
 import { useSize } from '../../hooks/use-size.ts';
 import { clockSeconds, clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { labelledTicks, timeLabels, valueAxis } from './axes.ts';
@@ -64,7 +65,9 @@ export function Plot(props: PlotProps) {
   const { ticks, shareOf } = valueAxis(highest, hasWideRange);
   const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));
   const right = width - LINE_LABELS_PX;
-  const labelRows = hasMarkerLabels ? (height < TWO_ROWS_MIN_PX ? 1 : 2) : 0;
+  // An image of one chart lacks the neighbor that labels the markers.
+  const isAlone = useImagedElement()?.classList.contains('figure') === true;
+  const labelRows = hasMarkerLabels || isAlone ? (height < TWO_ROWS_MIN_PX ? 1 : 2) : 0;
   const top = labelRows * LABEL_ROW_PX + 6;
   const hasTimeAxis = height - top >= TIME_AXIS_MIN_PX;
   const bottom = height - (hasTimeAxis ? BOTTOM_PX : 6);
@@ -79,7 +82,7 @@ export function Plot(props: PlotProps) {
       return isAfterHole ? [{ x: point.x, y: null }, point] : point;
     }),
   }));
-  const labels = placeLabels(data.labelled, { xOf, width, rows: labelRows });
+  const labels = placeLabels(isAlone ? markers : data.labelled, { xOf, width, rows: labelRows });
   const markerPath = (id: number, x: number): string => {
     const from = `M${Math.round(x) - 0.5}`;
     const segments = rowsOfLine(labels, { id, x }).map(
