@@ -37,8 +37,7 @@ steps:
     because: >-
       A snapshot can be damaged. The older one and the entries after it then rebuild the same state, so the files keep
       both.
-    do: set color blue
-    expect: n1 stores color = blue within 60s
-  - do: snapshot n1 --compact
+    # The read returns only after n1 has applied the write.
+    do: [set color blue, at n1 get color, snapshot n1 --compact]
     expect: n1 has 2 snapshots
     happened: n1 has two snapshots. The hatched entries have left its memory, but they are still in its files.
