@@ -35,10 +35,12 @@ export interface ClientRequest extends RequestSummary {
   clientEndedAt?: number;
   /** Why there is no reply. Unless `isCertain`, the node may have sent one without reporting it. */
   noReply?: { at: number; reason: string; isCertain: boolean };
-  /** The ID of an earlier write with the same content and client name, whose outcome its client did not learn. */
+  /** The ID of an earlier write with the same content and client, whose outcome its client did not learn. */
   repeatOf?: number;
   /** The fault of the client's link that struck the request. */
   fault?: RequestFault;
+  /** When the node exited while it held the request, which can then never be executed. */
+  discardedAt?: number;
 }
 
 /** A moment before which a node may have received requests that it never reported. */
@@ -77,6 +79,11 @@ export function isInDoubt({ reply, noReply }: ClientRequest): boolean {
   return reply === undefined
     ? noReply !== undefined
     : reply.kind === 'timeout' || reply.isAfterClose === true;
+}
+
+/** Returns whether a node holds the request, so that it can still be executed. */
+export function isStillHeld({ fault, discardedAt }: ClientRequest): boolean {
+  return fault?.kind === 'hold-request' && fault.releasedAt === undefined && discardedAt === undefined;
 }
 
 /** Returns whether the write was committed although its client may not know that. */

@@ -62,6 +62,7 @@ export const isClientRequest = shape({
   noReply: oneOf(shape({ at: time, reason: text, isCertain: oneOf(true, false) }), undefined),
   repeatOf: oneOf(integer, undefined),
   fault: oneOf(fault, undefined),
+  discardedAt: oneOf(time, undefined),
 });
 
 export const isRequestList = shape({

@@ -7,6 +7,7 @@ import type { RequestReport, RequestsEvent } from '../../../engine/protocol/cont
 import type { NodeId } from '../../../engine/raft/types.ts';
 import {
   type ClientRequest,
+  isStillHeld,
   REQUESTS_MAX,
   type ReportGap,
   type RequestChanges,
@@ -90,6 +91,8 @@ export class RequestLog {
     const { at, killPoint } = exit;
     const where = killPoint ? ` at the point ${killPoint.point} of entry ${killPoint.index}` : '';
     this.#interrupt({ at, node: nodeId, reason: `${reason}${where}` }, reason, killPoint !== undefined);
+    for (const row of this.#reporterOf(nodeId).open.values())
+      if (isStillHeld(row.request)) this.#change(row, { ...row.request, discardedAt: at });
     this.#reporters.delete(nodeId);
     if (killPoint?.point === 'after-commit') this.#takeLastCommit(killPoint, killPoint.at);
     this.#recordChanges();

@@ -24,6 +24,13 @@ export function barLines({ words, note, detail }: LaneOperation, lineCount: numb
   return [of('words', command), notes, ending].filter((line) => line.length > 0);
 }
 
+/** Returns the label of a mark that is far from its bar. */
+export function markLines({ words, isUnchanged }: LaneOperation, lineCount: number): BarSegment[][] {
+  const command: BarSegment = { kind: 'words', text: words };
+  const effect: BarSegment = { kind: 'note', text: isUnchanged ? 'changes nothing' : 'takes effect' };
+  return lineCount === 1 ? [[command, effect]] : [[command], [effect]];
+}
+
 /** Splits a long command at the start of the clause that is nearest to its middle. */
 function wrapped(command: string): string[] {
   const distance = (at: number): number => Math.abs(at - command.length / 2);

@@ -1,17 +1,41 @@
-// Chooses the lanes, the operations and the text size that fit into a frame, and gives each its place.
+// Chooses the period and the text size that fit into a frame, and gives every operation of the period its place.
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
+import { firstWhere } from '../../analysis/model/first-where.ts';
 import type { LaneFrame } from '../diagram/election-diagram.ts';
-import { barLines } from './bar-text.ts';
+import { type BarSegment, barLines, markLines } from './bar-text.ts';
 import { type LaneAxis, type OperationPlace, placeMoments } from './lane-axis.ts';
 import type { LaneHistory, LaneMarker, LaneOperation } from './lane-model.ts';
-import { byName } from './request-lanes.ts';
+import { type LaneCursor, LaneMoments, type Period } from './lane-moments.ts';
+import { clientRows, inViewOrder, laneLabels } from './lane-rows.ts';
 
 export type ClientsFrame = Omit<LaneFrame, 'nameOf'>;
+
+export interface PeriodChoice {
+  /** The last moment. Null selects the end of the history. */
+  end: LaneCursor | null;
+  /** A period that ends with the history begins no earlier than this time. */
+  notBefore?: number | undefined;
+}
 
 export interface PlacedOperation extends OperationPlace {
   operation: LaneOperation;
   top: number;
   bottom: number;
+  /** The operation began before the period. */
+  enters: boolean;
+  /** The operation ends or takes effect after the period. */
+  leaves: boolean;
+}
+
+/** `y` is the lane's line, on which its bars stand. Overlapping bars add rows above `top`, up to `rowsTop`. */
+export interface PlacedLane {
+  client: string;
+  label: string;
+  /** Describes the faults that wait for the client. */
+  armed: string | undefined;
+  rowsTop: number;
+  top: number;
+  y: number;
 }
 
 export interface LaneLayout {
@@ -22,162 +46,238 @@ export interface LaneLayout {
   /** The ends of the time axis. */
   left: number;
   right: number;
-  /** `y` is the lane's line, on which its bars stand. Overlapping bars add rows above `top`, up to `rowsTop`. */
-  lanes: readonly { client: string; label: string; rowsTop: number; top: number; y: number }[];
+  lanes: readonly PlacedLane[];
   operations: readonly PlacedOperation[];
   markers: readonly (LaneMarker & { x: number })[];
   /** The y of the line that collects the marks of all lanes, or null if it has no room. */
   orderY: number | null;
+  /** It exceeds the frame's height if the lanes do not fit. */
   bottom: number;
+  moments: LaneMoments;
+  period: Period;
+  /** The numbers of operations before and after the period. */
+  earlierCount: number;
+  laterCount: number;
 }
 
 /** Lengths in units of the text size. */
 export const EM = {
   padding: 0.5,
   detail: 0.88,
+  step: 0.6,
   bar: 1.75,
   line: 1.13,
   gap: 0.65,
   markers: 1.4,
   order: 1.5,
+  armed: 0.8,
 };
 export const ORDER_LABEL = 'Order';
 /** The text sizes that are tried, relative to the frame's. */
 const SCALES = [1.75, 1.5, 1.3, 1.15, 1.08, 1];
-const NAME_CHARS_MAX = 16;
 const MARKER_CHARS_MAX = 32;
-/** More operations and markers than fit into any frame. */
-const ITEMS_MAX = 120;
 const STRETCH_MAX = 1.35;
 
-type Item = LaneOperation | LaneMarker;
 type Style = Pick<LaneLayout, 'size' | 'lineCount'>;
 
-/** Uses the largest text with which the most operations fit, and if possible the line of their order. */
-export function layOutLanes(history: LaneHistory, frame: ClientsFrame): LaneLayout {
-  const { fontSize, height } = frame;
-  const laneCount = Math.max(1, Math.floor((height / fontSize - EM.markers) / (EM.bar + EM.gap)));
-  const clients = history.clients.slice(0, laneCount).sort(byName);
-  const markers = history.markers.map((each) => ({ ...each, text: shortened(each.text, MARKER_CHARS_MAX) }));
-  const items = byImportance([
-    ...history.operations.filter(({ client }) => clients.includes(client)),
-    ...markers,
-  ]);
+/** Returns a number of operations whose starts cannot all fit into the frame. */
+export function operationsMax({ width, fontSize }: ClientsFrame): number {
+  return Math.ceil(width / (EM.step * fontSize)) + 1;
+}
+
+/** Uses the longest period that fits, then the largest text, and if possible the line of the marks' order. */
+export function layOutLanes(
+  history: LaneHistory,
+  frame: ClientsFrame,
+  choice: PeriodChoice = { end: null },
+): LaneLayout {
+  const fitter = new LaneFitter(history, frame);
   const lineCounts = history.operations.some(({ detail }) => detail !== undefined) ? [2, 3, 1] : [1];
-  const styles = SCALES.flatMap((scale) =>
-    lineCounts.map((lineCount) => ({ size: scale * fontSize, lineCount })),
-  );
-  const attempt = (count: number, style: Style): LaneLayout | null =>
-    place(items.slice(0, count), clients, style, frame);
-  const smallest = styles.filter(({ size }) => size === fontSize);
-  let count = 0;
-  while (count < items.length && smallest.some((style) => attempt(count + 1, style))) count++;
-  const layouts = count === 0 ? [] : styles.flatMap((style) => attempt(count, style) ?? []);
+  const longest = lineCounts.map((lineCount) => {
+    const style = { size: frame.fontSize, lineCount };
+    return { style, period: fitter.longestPeriod(choice, style) };
+  });
+  const length = ({ period }: { period: Period }): number => period.end - period.start;
+  const fitting = longest
+    .toSorted((a, b) => length(b) - length(a))
+    .find(({ period, style }) => fitter.fits(period, style));
+  const compact = { size: frame.fontSize, lineCount: 1 };
+  if (fitting === undefined) return fitter.arrange(fitter.longestPeriod(choice, compact), compact);
+  const layouts = SCALES.flatMap((scale) =>
+    lineCounts.map((lineCount) => ({ size: scale * frame.fontSize, lineCount })),
+  )
+    .filter((style) => fitter.fits(fitting.period, style))
+    .map((style) => fitter.arrange(fitting.period, style));
   return (
     layouts.find(({ orderY }) => orderY !== null) ??
     layouts[0] ??
-    arrange(items.slice(0, 1), clients, { size: fontSize, lineCount: 1 }, frame).layout
+    fitter.arrange(fitting.period, fitting.style)
   );
 }
 
-/** The proof of a violation comes first, and then the newest. A missed write comes with its read. */
-function byImportance(items: readonly Item[]): Item[] {
-  const weight = (item: Item): number =>
-    'at' in item ? 0 : item.isWitness ? 2 : Number(item.isPinned === true);
-  const witnessEnd = Math.max(...items.flatMap((item) => (weight(item) === 2 ? lastTime(item) : [])));
-  // What follows a violation does not explain it, unless the user has typed it.
-  const relevant =
-    Number.isFinite(witnessEnd) && !items.some((item) => weight(item) === 1)
-      ? items.filter((item) => ('at' in item ? item.at : item.from) <= witnessEnd || weight(item) > 0)
-      : items;
-  const sorted = relevant.toSorted((a, b) => weight(b) - weight(a) || lastTime(b) - lastTime(a));
-  const withMissed = sorted
-    .slice(0, ITEMS_MAX)
-    .flatMap((item) =>
-      'at' in item || !item.missed || !items.includes(item.missed) ? item : [item, item.missed],
-    );
-  return [...new Set(withMissed)];
-}
+class LaneFitter {
+  readonly #history: LaneHistory;
+  readonly #frame: ClientsFrame;
+  readonly #moments: LaneMoments;
+  readonly #labels: Map<string, string>;
+  /** The width of the lanes' names, in units of the text size. */
+  readonly #namesEm: number;
+  /** By the number of lines: the widths of the bars, in units of the text size. */
+  readonly #barEms = new Map<number, Map<LaneOperation, number>>();
 
-function lastTime(item: Item): number {
-  return 'at' in item ? item.at : Math.max(item.to ?? Number.MAX_SAFE_INTEGER, item.effectAt ?? item.from);
-}
-
-function place(items: Item[], clients: string[], style: Style, frame: ClientsFrame): LaneLayout | null {
-  const { layout, fits } = arrange(items, clients, style, frame);
-  return fits ? layout : null;
-}
-
-function arrange(items: Item[], clients: string[], style: Style, { width, height, measure }: ClientsFrame) {
-  const { size, lineCount } = style;
-  const labels = clients.map((client) => shortened(client, NAME_CHARS_MAX));
-  const left = Math.max(...[...labels, ORDER_LABEL].map((label) => measure(label, size))) * 1.08 + 2.6 * size;
-  const right = width - 1.2 * size;
-  const operations = items.flatMap((item) => ('at' in item ? [] : item));
-  const barPx = (operation: LaneOperation): number => barWidth(operation, style, measure);
-  const axis = placeMoments(
-    operations,
-    items.flatMap((item) => ('at' in item ? item : [])),
-    { stepPx: 0.6 * size, barPx, labelPx: ({ text }) => measure(text, size * EM.detail) + size },
-  );
-  const stretch = Math.min(STRETCH_MAX, (right - left) / Math.max(1, axis.width));
-  const rows = clients.map((client) => rowsOf(client, axis));
-  const rowCount = rows.reduce((sum, own) => sum + own.length, 0);
-  const barHeight = size * (EM.bar + (lineCount - 1) * EM.line);
-  const head = size * (axis.markers.size > 0 ? EM.markers : 0);
-  const spare = height - head - rowCount * (barHeight + size * EM.gap);
-  const hasOrder =
-    clients.length > 1 &&
-    spare >= size * EM.order &&
-    operations.some(({ effectAt }) => effectAt !== undefined);
-  const gap = Math.min(
-    2 * size,
-    size * EM.gap + Math.max(0, spare - (hasOrder ? size * EM.order : 0)) / (rowCount + 1),
-  );
-  const xOf = (x: number): number => left + x * stretch;
-  const placed: PlacedOperation[] = [];
-  let y = head - gap + Math.max(0, gap - 0.45 * size);
-  const lanes = clients.map((client, position) => {
-    const rowsTop = y + gap;
-    for (const row of rows[position] ?? []) {
-      y += gap + barHeight;
-      for (const [operation, moments] of row) {
-        const xs = Object.fromEntries(Object.entries(moments).map(([part, x]) => [part, xOf(x)]));
-        placed.push({ ...moments, ...xs, operation, top: y - barHeight, bottom: y });
-      }
-    }
-    return { client, label: labels[position] ?? '', rowsTop, top: y - barHeight, y };
-  });
-  const orderY = hasOrder ? y + gap / 2 + size : null;
-  const markers = [...axis.markers].map(([marker, x]) => ({ ...marker, x: xOf(x) }));
-  const bottom = (orderY ?? y) + 0.45 * size;
-  const layout = { ...style, left, right, lanes, operations: placed, markers, orderY, bottom };
-  return { layout, fits: stretch >= 1 && spare >= 0 };
-}
-
-function barWidth(
-  operation: LaneOperation,
-  { size, lineCount }: Style,
-  measure: ClientsFrame['measure'],
-): number {
-  const widths = barLines(operation, lineCount).map((line) =>
-    line.reduce(
-      (sum, { kind, text }) =>
-        sum + measure(text, kind === 'words' ? size : size * EM.detail) + size * EM.padding,
-      0,
-    ),
-  );
-  return Math.max(...widths) + size * EM.padding;
-}
-
-/** Operations of one client that overlap, as those of several connections do, get a row each. */
-function rowsOf(client: string, { operations }: LaneAxis): [LaneOperation, OperationPlace][][] {
-  const rows: [LaneOperation, OperationPlace][][] = [[]];
-  for (const entry of operations) {
-    if (entry[0].client !== client) continue;
-    const free = rows.find((row) => row.every(([, { to = Infinity }]) => to < entry[1].from));
-    if (free === undefined) rows.push([entry]);
-    else free.push(entry);
+  constructor(history: LaneHistory, frame: ClientsFrame) {
+    const { operations, armed = [] } = history;
+    const markers = history.markers.map((each) => ({
+      ...each,
+      text: shortened(each.text, MARKER_CHARS_MAX),
+    }));
+    this.#history = history;
+    this.#frame = frame;
+    this.#moments = new LaneMoments({ ...history, markers });
+    this.#labels = laneLabels([...operations, ...armed].map(({ client }) => client));
+    const widths = [
+      ...[...this.#labels.values(), ORDER_LABEL].map((label) => 1.08 * this.#em(label) + 2.6),
+      ...armed.map(({ text }) => EM.armed * this.#em(text) + 1.8),
+    ];
+    this.#namesEm = widths.reduce((widest, width) => Math.max(widest, width));
   }
-  return rows;
+
+  /** A period that reaches the start of the history grows at its end instead. */
+  longestPeriod({ end: cursor, notBefore = -Infinity }: PeriodChoice, style: Style): Period {
+    const { list } = this.#moments;
+    const end = this.#moments.positionOf(cursor);
+    const floor = cursor === null ? firstWhere(list, ({ at }) => at >= notBefore) : 0;
+    const reach = 2 * operationsMax(this.#frame);
+    const isNarrow = (period: Period): boolean => this.#stretch(this.#axis(period, style), style) >= 1;
+    if (floor > end || (end - floor <= reach && isNarrow({ start: floor, end }))) {
+      const beyond = search(
+        end + 1,
+        Math.min(list.length, reach),
+        (last) => !isNarrow({ start: 0, end: last }),
+      );
+      return { start: floor, end: Math.max(end, beyond - 1) };
+    }
+    const start = search(Math.max(floor, end - reach), end, (first) => isNarrow({ start: first, end }));
+    // The remainder of one operation would take as much room as all of it.
+    const next = list.slice(start, Math.min(start + 3, end + 1));
+    const skipped = next.findIndex((moment) => 'marker' in moment || moment.part === 'from');
+    return { start: start + Math.max(0, skipped), end };
+  }
+
+  fits(period: Period, style: Style): boolean {
+    const axis = this.#axis(period, style);
+    if (this.#stretch(axis, style) < 1) return false;
+    const rowCount = this.#lanes(axis, period).reduce((sum, { rows }) => sum + rows.length, 0);
+    return rowCount <= this.#rowsMax(axis, style);
+  }
+
+  arrange(period: Period, style: Style): LaneLayout {
+    const { size } = style;
+    const axis = this.#axis(period, style);
+    const clients = inViewOrder(this.#lanes(axis, period), this.#rowsMax(axis, style));
+    const rowCount = clients.reduce((sum, { rows }) => sum + rows.length, 0);
+    const [barHeight, head] = [barHeightOf(style), headOf(axis, style)];
+    const spare = this.#frame.height - head - rowCount * (barHeight + size * EM.gap);
+    const hasMarks = [...axis.operations.values()].some(({ effect }) => effect !== undefined);
+    const hasOrder = clients.length > 1 && spare >= size * EM.order && hasMarks;
+    const extra = Math.max(0, spare - (hasOrder ? size * EM.order : 0)) / (rowCount + 1);
+    const gap = Math.min(2 * size, size * EM.gap + extra);
+    const [left, right] = this.#ends(style);
+    const stretch = Math.max(1, Math.min(STRETCH_MAX, this.#stretch(axis, style)));
+    const xOf = (x: number): number => left + x * stretch;
+    const operations: PlacedOperation[] = [];
+    let y = head - gap + Math.max(0, gap - 0.45 * size);
+    const lanes = clients.map(({ client, rows }): PlacedLane => {
+      const rowsTop = y + gap;
+      for (const row of rows) {
+        y += gap + barHeight;
+        for (const [{ operation, first, last }, place] of row) {
+          const xs = Object.fromEntries(Object.entries(place).map(([part, x]) => [part, xOf(x)]));
+          const [enters, leaves] = [first < period.start, last > period.end];
+          operations.push({ ...place, ...xs, operation, top: y - barHeight, bottom: y, enters, leaves });
+        }
+      }
+      const armed = this.#history.armed?.find((each) => each.client === client)?.text;
+      return { client, label: this.#labels.get(client) ?? client, armed, rowsTop, top: y - barHeight, y };
+    });
+    const orderY = hasOrder ? y + gap / 2 + size : null;
+    const markers = [...axis.markers].map(([marker, x]) => ({ ...marker, x: xOf(x) }));
+    const bottom = Math.max(head, (orderY ?? y) + 0.45 * size);
+    return { ...style, left, right, lanes, operations, markers, orderY, bottom, ...this.#context(period) };
+  }
+
+  #context(period: Period): Pick<LaneLayout, 'moments' | 'period' | 'earlierCount' | 'laterCount'> {
+    const spans = [...this.#moments.spans.values()];
+    const { earlier = 0, later = 0 } = this.#history.omitted ?? {};
+    return {
+      moments: this.#moments,
+      period,
+      earlierCount: earlier + spans.filter(({ last }) => last < period.start).length,
+      laterCount: later + spans.filter(({ first }) => first > period.end).length,
+    };
+  }
+
+  #axis(period: Period, { size, lineCount }: Style): LaneAxis {
+    const barEms = this.#barEms.get(lineCount) ?? new Map<LaneOperation, number>();
+    this.#barEms.set(lineCount, barEms);
+    return placeMoments(this.#moments, period, {
+      stepPx: EM.step * size,
+      barPx: (operation) => {
+        const em = barEms.get(operation) ?? this.#linesEm(barLines(operation, lineCount));
+        barEms.set(operation, em);
+        return em * size;
+      },
+      markLabelPx: (operation) => this.#linesEm(markLines(operation, lineCount)) * size,
+      markerPx: ({ text }) => (this.#em(text) * EM.detail + 1) * size,
+    });
+  }
+
+  #lanes(axis: LaneAxis, { end }: Period) {
+    return clientRows(axis, this.#history.armed ?? [], this.#moments.list[end]?.at ?? Infinity);
+  }
+
+  #rowsMax(axis: LaneAxis, style: Style): number {
+    return (this.#frame.height - headOf(axis, style)) / (barHeightOf(style) + style.size * EM.gap);
+  }
+
+  #ends({ size }: Style): [left: number, right: number] {
+    return [this.#namesEm * size, this.#frame.width - 1.2 * size];
+  }
+
+  /** Returns the ratio of the available width to the axis's. */
+  #stretch(axis: LaneAxis, style: Style): number {
+    const [left, right] = this.#ends(style);
+    return (right - left) / Math.max(1, axis.width);
+  }
+
+  #linesEm(lines: readonly BarSegment[][]): number {
+    const widths = lines.map((line) =>
+      line.reduce(
+        (sum, { kind, text }) => sum + this.#em(text) * (kind === 'words' ? 1 : EM.detail) + EM.padding,
+        0,
+      ),
+    );
+    return Math.max(...widths) + EM.padding;
+  }
+
+  /** Measures a text once, at the smallest size, where it is relatively widest. */
+  #em(text: string): number {
+    const { measure, fontSize } = this.#frame;
+    return measure(text, fontSize) / fontSize;
+  }
+}
+
+function barHeightOf({ size, lineCount }: Style): number {
+  return size * (EM.bar + (lineCount - 1) * EM.line);
+}
+
+/** Returns the height of the markers' labels. */
+function headOf({ markers }: LaneAxis, { size }: Style): number {
+  return markers.size > 0 ? size * EM.markers : 0;
+}
+
+/** Returns the first integer from `from` to before `to` that matches, or else the larger bound. It is a binary search. */
+function search(from: number, to: number, matches: (value: number) => boolean): number {
+  const values = Array.from({ length: Math.max(0, to - from) }, (_, offset) => from + offset);
+  return from + firstWhere(values, matches);
 }

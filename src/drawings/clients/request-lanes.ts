@@ -1,89 +1,143 @@
-// Expresses the latest requests, as the nodes reported them, as the operations of the clients' lanes.
-import { type ClientRequest, isInDoubt } from '../../analysis/model/client-request.ts';
+// Expresses the requests, as the nodes reported them, as the operations of the clients' lanes.
+import { type ClientRequest, isInDoubt, isStillHeld } from '../../analysis/model/client-request.ts';
 import type { OrderWitness } from '../../analysis/model/cluster-view.ts';
 import { firstWhere } from '../../analysis/model/first-where.ts';
-import { effectTimes, missedWrite } from './effect-times.ts';
+import { effectTimes, MissedWrites } from './effect-times.ts';
 import type { LaneHistory, LaneOperation } from './lane-model.ts';
 import { requestDetail, requestNote, requestWords } from './request-words.ts';
 
-/** The most requests of the console's clients, and of outside programs, that are considered. */
-const RECENT_MAX = 300;
-
-export interface LaneRange {
-  /** The named clients' earlier requests belong to a previous cluster of the recording. */
-  namedFrom: number;
+export interface ExcerptOptions {
   /** The moment that the window shows. Null while it is live. */
   to: number | null;
+  /** A time in the middle of the excerpt. Null selects `to`. */
+  around?: number | null;
+  /** The number of operations that start before and after `around`. */
+  count?: number;
+  witnesses?: readonly OrderWitness[] | undefined;
 }
 
-/** `requests` are in the order of their arrival. */
-export function requestLanes(
-  requests: readonly ClientRequest[],
-  range: LaneRange,
-  witnesses: readonly OrderWitness[] = [],
-): Omit<LaneHistory, 'markers'> {
-  const recent = latestRequests(requests, range).map((request) => asOf(request, range.to ?? Infinity));
-  const times = effectTimes(recent);
-  const laneOf = laneNames(recent);
-  const lastTyped = recent.findLast(({ isFromConsole }) => isFromConsole);
-  const operations = new Map<ClientRequest, LaneOperation>();
-  for (const request of withoutRepeatedRejections(recent)) {
-    const { at, reply, noReply, fault, isWrite, isStale, connection } = request;
+/** Examines a list once, so that an excerpt costs little more than its own operations. */
+export class RequestLanes {
+  /** The first request of each operation, in the order of their arrival. */
+  readonly #requests: ClientRequest[] = [];
+  /** A client that looks for the leader is rejected many times. Such a series is one operation. */
+  readonly #rejections = new Map<ClientRequest, ClientRequest[]>();
+  /** By position: the time after which nothing happens to an operation. */
+  readonly #endTimes: number[];
+  readonly #effectTimes: Map<ClientRequest, number>;
+  readonly #laneNames: Map<string, string>;
+  #missedWrites: MissedWrites | null = null;
+
+  /** `all` is in the order of arrival. The named clients' requests before `namedFrom` belong to a previous cluster. */
+  constructor(all: readonly ClientRequest[], namedFrom = 0) {
+    const requests = all.filter(({ isFromConsole, at }) => !isFromConsole || at >= namedFrom);
+    this.#effectTimes = effectTimes(requests);
+    this.#laneNames = laneNames(requests);
+    this.#groupRejections(requests);
+    this.#endTimes = this.#requests.map((first) =>
+      this.#endTime(this.#rejections.get(first)?.at(-1) ?? first),
+    );
+  }
+
+  /** The time of the first operation, or undefined if there is none. */
+  get firstAt(): number | undefined {
+    return this.#requests[0]?.at;
+  }
+
+  /** Returns the operations that start near a time, and all earlier ones that overlap these. */
+  excerpt({ to, around = null, count = Infinity, witnesses = [] }: ExcerptOptions): LaneHistory {
+    const requests = this.#requests;
+    const now = to ?? Infinity;
+    const middle = Math.min(around ?? now, now);
+    const known = firstWhere(requests, ({ at }) => at > now);
+    const first = Math.max(0, firstWhere(requests, ({ at }) => at >= middle) - count);
+    const end = Math.min(known, firstWhere(requests, ({ at }) => at > middle) + count);
+    const from = first === 0 ? -Infinity : (requests[first]?.at ?? Infinity);
+    const chosen = requests.filter(
+      (_, position) => position < end && (this.#endTimes[position] ?? 0) >= from,
+    );
+    return {
+      operations: chosen.map((request) => this.#withMissedWrite(request, now, witnesses)),
+      markers: [],
+      omitted: { earlier: end - chosen.length, later: known - end },
+    };
+  }
+
+  #groupRejections(requests: readonly ClientRequest[]): void {
+    /** By connection: the rejections since its last other request. */
+    const latest = new Map<string, [ClientRequest, ...ClientRequest[]]>();
+    for (const request of requests) {
+      const series = latest.get(request.connection);
+      if (isRejected(request) && series?.[0].text === request.text) {
+        series.push(request);
+        this.#rejections.set(series[0], series);
+        continue;
+      }
+      this.#requests.push(request);
+      if (isRejected(request)) latest.set(request.connection, [request]);
+      else if (series !== undefined) latest.delete(request.connection);
+    }
+  }
+
+  #endTime(request: ClientRequest): number {
+    if (isStillHeld(request)) return Infinity;
+    const { at, fault, discardedAt = at } = request;
+    const effectAt = this.#effectTimes.get(request) ?? at;
+    return Math.max(at, endOfWait(request) ?? Infinity, effectAt, fault?.releasedAt ?? at, discardedAt);
+  }
+
+  #withMissedWrite(request: ClientRequest, now: number, witnesses: readonly OrderWitness[]): LaneOperation {
+    const operation = this.#operation(request, now, witnesses);
+    if (!(operation.isStale || operation.isWitness) || operation.outcome !== 'ok') return operation;
+    this.#missedWrites ??= new MissedWrites(this.#effectTimes);
+    const write = this.#missedWrites.of(request);
+    return write === undefined ? operation : { ...operation, missed: this.#operation(write, now, witnesses) };
+  }
+
+  #operation(first: ClientRequest, now: number, witnesses: readonly OrderWitness[]): LaneOperation {
+    const attempts = this.#rejections.get(first)?.filter(({ at }) => at <= now) ?? [first];
+    const effectAt = this.#effectTimes.get(first);
+    const request = asOf(attempts.at(-1) ?? first, now, effectAt);
+    const { reply, fault, isWrite, isStale, isUnchanged, connection } = request;
     const isAnswered = reply !== undefined && !isInDoubt(request);
-    operations.set(request, {
-      client: laneOf.get(connection) ?? connection,
+    const notes = [requestNote(request), attempts.length > 1 && `${attempts.length} attempts`];
+    return {
+      id: first.id,
+      client: this.#laneNames.get(connection) ?? connection,
       words: requestWords(request),
-      note: requestNote(request),
+      note: notes.filter(Boolean).join(', ') || undefined,
       detail: requestDetail(request),
       description: request.text,
-      from: at,
-      to: request.clientEndedAt ?? (reply ?? noReply)?.at ?? null,
+      from: first.at,
+      to: endOfWait(request),
       outcome: !isAnswered ? 'unknown' : reply.kind === 'ok' ? 'ok' : 'failed',
-      effectAt: times.get(request),
+      effectAt: effectAt !== undefined && effectAt <= now ? effectAt : undefined,
       index: (request.entry ?? request.read)?.index,
       releasedAt: fault?.releasedAt,
+      isHeld: isStillHeld(request),
       isWitness: witnesses.some((witness) => isWitnessed(request, witness)),
-      isPinned: request === lastTyped,
       isWrite,
+      isUnchanged,
       isStale,
-    });
+    };
   }
-  for (const [request, operation] of operations) {
-    const write = request.isStale || operation.isWitness ? missedWrite(request, times) : undefined;
-    if (write !== undefined) operation.missed = operations.get(write);
-  }
-  const newestFirst = [...operations].reverse();
-  const typed = newestFirst.filter(([{ isFromConsole }]) => isFromConsole).map(([, { client }]) => client);
-  // Outside programs are listed by name, so that busy ones do not take each other's lanes.
-  const others = newestFirst.map(([, { client }]) => client).sort(byName);
-  return { clients: [...new Set([...typed, ...others])], operations: [...operations.values()] };
 }
 
-export const byName = new Intl.Collator('en', { numeric: true }).compare;
-
-/** The requests of a busy program do not displace those of the console's clients. */
-function latestRequests(requests: readonly ClientRequest[], { namedFrom, to }: LaneRange): ClientRequest[] {
-  const end = to === null ? requests.length : firstWhere(requests, ({ at }) => at > to);
-  const latest: ClientRequest[] = [];
-  const counts = { typed: 0, outside: 0 };
-  for (let position = end - 1; position >= 0; position--) {
-    const request = requests[position];
-    if (request === undefined || (request.isFromConsole && request.at < namedFrom)) continue;
-    if (counts[request.isFromConsole ? 'typed' : 'outside']++ < RECENT_MAX) latest.push(request);
-  }
-  return latest.reverse();
+function endOfWait({ clientEndedAt, reply, noReply }: ClientRequest): number | null {
+  return clientEndedAt ?? (reply ?? noReply)?.at ?? null;
 }
 
 /** Returns what had happened to the request by a moment. */
-function asOf(request: ClientRequest, at: number): ClientRequest {
+function asOf(request: ClientRequest, at: number, effectAt = request.committedAt): ClientRequest {
   if (at === Infinity) return request;
   const { reply, noReply, committedAt, entry, appliedAs, isUnchanged, fault, ...past } = request;
   const known: ClientRequest = past;
-  const isCommitted = committedAt !== undefined && committedAt <= at;
+  const isCommitted = effectAt !== undefined && effectAt <= at;
   const hasEnded = ((reply ?? noReply)?.at ?? Infinity) <= at;
   if ((known.clientEndedAt ?? 0) > at) delete known.clientEndedAt;
+  if ((known.discardedAt ?? 0) > at) delete known.discardedAt;
   if (hasEnded) Object.assign(known, { reply, noReply });
-  else delete known.read;
+  if (!isCommitted && !hasEnded) delete known.read;
   if (isCommitted) Object.assign(known, { entry, committedAt, appliedAs, isUnchanged });
   else if (hasEnded && entry?.fate === 'replaced') known.entry = entry;
   if (fault !== undefined) known.fault = (fault.releasedAt ?? 0) <= at ? fault : { kind: fault.kind };
@@ -92,28 +146,20 @@ function asOf(request: ClientRequest, at: number): ClientRequest {
 
 /** A client without a name retries on a new connection, which continues the lane of its first attempt. */
 function laneNames(requests: readonly ClientRequest[]): Map<string, string> {
-  const connections = new Map(requests.map(({ id, connection }) => [id, connection]));
+  const repeated = new Set(requests.flatMap(({ repeatOf }) => repeatOf ?? []));
+  const connections = new Map<number | undefined, string>();
   const lanes = new Map<string, string>();
-  for (const { connection, repeatOf } of requests) {
-    const first = (repeatOf === undefined ? undefined : connections.get(repeatOf)) ?? connection;
-    if (!lanes.has(connection)) lanes.set(connection, lanes.get(first) ?? first);
+  for (const { id, connection, repeatOf } of repeated.size === 0 ? [] : requests) {
+    if (repeated.has(id)) connections.set(id, connection);
+    if (lanes.has(connection)) continue;
+    const first = connections.get(repeatOf) ?? connection;
+    lanes.set(connection, lanes.get(first) ?? first);
   }
   return lanes;
 }
 
-/** A client that looks for the leader is rejected many times. Only the last rejection of such a series is drawn. */
-function withoutRepeatedRejections(requests: readonly ClientRequest[]): ClientRequest[] {
-  const next = new Map<string, ClientRequest>();
-  const kept = requests.toReversed().filter((request) => {
-    const later = next.get(request.connection);
-    next.set(request.connection, request);
-    return !(later?.text === request.text && isRejected(request) && isRejected(later));
-  });
-  return kept.reverse();
-}
-
-function isRejected({ reply, entry, read }: ClientRequest): boolean {
-  return reply?.kind === 'error' && entry === undefined && read === undefined;
+function isRejected({ reply, entry, read, fault }: ClientRequest): boolean {
+  return reply?.kind === 'error' && entry === undefined && read === undefined && fault === undefined;
 }
 
 function isWitnessed({ at, entry, read, isFromConsole }: ClientRequest, witness: OrderWitness): boolean {

@@ -8,6 +8,9 @@ const COMMAND_CHARS_MAX = 64;
 const SHOWN_MS_MIN = 20;
 const RESULT_CHARS_MAX = 24;
 const QUOTED_TEXT = /"(?:[^"\\]|\\.)*"/g;
+/** The first field of a result, if it is a value. Of a list or an object, it matches only the bracket. */
+const RETURNED_VALUE =
+  /(?<=(?:"results":\[|\},)\{)"(?:value|length|count)":("(?:[^"\\]|\\.)*"|[\w.+-]+|[[{])/g;
 const PLAIN_WORD = /^"[\w:./@#+-]+"$/;
 
 /** Returns the command and its result, such as `get x → 1`. */
@@ -19,9 +22,9 @@ export function requestWords(request: ClientRequest): string {
     .replace(/(\bincr \S+) by 1\b/g, '$1')
     .replace(/, expires in (\d+) ms/g, (_, ms: string) => ` TTL ${ttlText(Number(ms))}`);
   const words = shortened(command, COMMAND_CHARS_MAX);
-  if (reply?.kind !== 'ok' || isInDoubt(request) || isUnmet(request) || reply.text === NOT_RECORDED)
-    return words;
-  return `${words} → ${shortened(resultOf(request, reply.text), RESULT_CHARS_MAX)}`;
+  if (reply?.kind !== 'ok' || isInDoubt(request) || reply.text === NOT_RECORDED) return words;
+  const result = returnedValues(reply.text) ?? resultOf(request, reply.text);
+  return result === null ? words : `${words} → ${shortened(result, RESULT_CHARS_MAX)}`;
 }
 
 function ttlText(ms: number): string {
@@ -37,11 +40,19 @@ function isUnmet({ command, reply }: ClientRequest): boolean {
   );
 }
 
-/** Reduces the fields of a JSON reply to its value, or else to its success. */
-function resultOf({ command }: ClientRequest, text: string): string {
+/** Returns the values in the reply to a JSON transaction, or null if it has none. The reply can be abridged. */
+function returnedValues(text: string): string | null {
+  if (!/^"succeeded":\w+,"results":/.test(text)) return null;
+  const values = Array.from(text.matchAll(RETURNED_VALUE), ([, value = '']) => value);
+  const shown = values.map((value) => (value === 'null' ? '(nil)' : /^[[{]/.test(value) ? '…' : value));
+  return shown.length === 0 ? null : withoutQuotes(shown.join(', '));
+}
+
+/** Reduces the fields of a JSON reply to its value, or else to its success. Returns null if it reports no success. */
+function resultOf({ command }: ClientRequest, text: string): string | null {
   if (command === 'get' && text === 'null') return '(nil)';
   const [, success] = /^"(?:success|succeeded|written)":(true|false)/.exec(text) ?? [];
-  if (success !== undefined) return success === 'true' ? 'OK' : 'not written';
+  if (success !== undefined) return success === 'true' ? 'OK' : null;
   const [, value = text] = /^("(?:[^"\\]|\\.)*"|[\w.-]+),"\w+":/.exec(text) ?? [];
   return withoutQuotes(value);
 }
@@ -64,7 +75,8 @@ export function requestNote(request: ClientRequest): string | undefined {
     isStale && 'stale read',
     appliedAs !== undefined ? 'deduplicated retry' : repeatOf !== undefined && 'retry',
     endNote(request),
-    isUnmet(request) ? 'condition failed' : request.isUnchanged && isInDoubt(request) && 'changed nothing',
+    isUnmet(request) && 'condition failed',
+    request.isUnchanged && request.reply?.kind !== 'error' && 'changed nothing',
     entry?.fate === 'replaced' && 'never committed',
   ];
   return notes.filter(Boolean).join(', ') || undefined;
@@ -74,6 +86,7 @@ function endNote(request: ClientRequest): string | false {
   const { fault, reply, noReply } = request;
   if (fault?.kind === 'lose-request') return 'request lost';
   if (fault?.kind === 'lose-reply' && noReply !== undefined) return 'reply lost';
+  if (request.discardedAt !== undefined) return 'held, lost with its node';
   const held = fault?.kind === 'hold-request' && 'held';
   if (request.clientEndedAt !== undefined) return held ? 'held, no reply' : 'client left';
   if (reply === undefined && noReply === undefined) return held || 'waiting';

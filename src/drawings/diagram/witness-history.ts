@@ -1,16 +1,15 @@
 // Draws the violation in a history without nodes in the clients' lanes, where each operation has room for its text.
-import { layOutLanes } from '../clients/lane-layout.ts';
-import { type LaneMarker, plainHistory } from '../clients/lane-model.ts';
+import { type LaneLayout, layOutLanes } from '../clients/lane-layout.ts';
+import type { LaneMarker } from '../clients/lane-model.ts';
+import { cursorAfter } from '../clients/lane-moments.ts';
 import { barShapes, laneShapes } from '../clients/lane-shapes.ts';
 import type { Bar } from './operation-bars.ts';
 import type { SpaceTime } from './space-time.ts';
 import type { SpaceTimeInput } from './space-time-scale.ts';
 
 const FONT_PX = 13;
-/** The clients of the witnesses always have lanes. Others are added up to this number. */
-const LANES_MAX = 5;
 
-/** Returns null unless the history has witnesses and all of them fit. */
+/** Draws the period of the witnesses, or only these if it does not fit. Returns null if there are none, or they do not fit. */
 export function drawWitnessHistory(input: SpaceTimeInput): SpaceTime | null {
   const { from, to, nodes, outline, width, height, measure } = input;
   if (nodes.length > 0) return null;
@@ -24,12 +23,15 @@ export function drawWitnessHistory(input: SpaceTimeInput): SpaceTime | null {
       ? { at: mark.at, kind: 'fault', text: mark.text }
       : [],
   );
-  const history = plainHistory(operations, markers);
-  const laneCount = Math.max(LANES_MAX, new Set(witnesses.map(({ client }) => client)).size);
-  const clients = history.clients.slice(0, laneCount);
-  const layout = layOutLanes({ ...history, clients }, { width, height, fontSize: FONT_PX, measure });
+  const frame = { width, height, fontSize: FONT_PX, measure };
+  const end = cursorAfter(Math.max(...witnesses.map((witness) => witness.to ?? witness.from)));
+  const showsProof = ({ operations: placed, bottom }: LaneLayout): boolean =>
+    bottom <= height &&
+    placed.filter(({ operation, enters }) => operation.isWitness && !enters).length === witnesses.length;
+  const whole = layOutLanes({ operations, markers }, frame, { end });
+  const layout = showsProof(whole) ? whole : layOutLanes({ operations: witnesses, markers }, frame, { end });
+  if (!showsProof(layout)) return null;
   const placedOf = new Map(layout.operations.map((placed) => [placed.operation, placed]));
-  if (!witnesses.every((witness) => placedOf.has(witness))) return null;
   const bars = operations.flatMap((operation): Bar | [] => {
     const placed = placedOf.get(operation);
     if (placed === undefined) return [];

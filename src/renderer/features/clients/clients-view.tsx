@@ -1,37 +1,32 @@
-// The Overview's drawing of the clients: a lane for each, with their latest operations.
-import { useMemo } from 'react';
-import { layOutLanes } from '../../../drawings/clients/lane-layout.ts';
-import type { LaneHistory, LaneOperation } from '../../../drawings/clients/lane-model.ts';
-import { laneShapes } from '../../../drawings/clients/lane-shapes.ts';
-import { requestLanes } from '../../../drawings/clients/request-lanes.ts';
+// The Overview's drawing of the clients: one period of their operations, with a lane for each client.
+import { useMemo, useState } from 'react';
+import { type LaneLayout, layOutLanes, operationsMax } from '../../../drawings/clients/lane-layout.ts';
+import { isInView, laneShapes } from '../../../drawings/clients/lane-shapes.ts';
+import { RequestLanes } from '../../../drawings/clients/request-lanes.ts';
 import { paintShapes, textWidth } from '../../components/paint-shapes.ts';
-import { useCluster, useIsSimulated, useView } from '../../hooks/panel-context.tsx';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { useCluster, useView } from '../../hooks/panel-context.tsx';
 import { useCanvas } from '../../hooks/use-canvas.ts';
 import { useRequests } from '../../hooks/use-requests.ts';
 import { useSize } from '../../hooks/use-size.ts';
-import { count } from '../../model/text/format.ts';
+import type { Size } from '../../model/cluster/topology-layout.ts';
+import { armedLanes } from './armed-lanes.ts';
+import { LaneBar } from './lane-bar.tsx';
+import { LaneLegend } from './lane-legend.tsx';
 import { laneMarkers } from './lane-markers.ts';
 import { LaneName } from './lane-name.tsx';
-
-function useHistory(): LaneHistory | null {
-  const requests = useRequests()?.requests;
-  const to = useCluster(({ pastAt }) => pastAt);
-  const namedFrom = useView(({ namedRequests }) => namedRequests?.firstAt ?? Infinity);
-  const feed = useView((view) => view.feed);
-  const witnesses = useView(({ judgement }) => judgement?.witnesses);
-  return useMemo(() => {
-    if (requests === undefined) return null;
-    const lanes = requestLanes(requests, { namedFrom, to }, witnesses);
-    const firstAt = lanes.operations[0]?.from;
-    return { ...lanes, markers: firstAt === undefined ? [] : laneMarkers(feed, firstAt) };
-  }, [requests, namedFrom, to, feed, witnesses]);
-}
+import { usePeriodEnd } from './use-period-end.ts';
+import { usePeriodInput } from './use-period-input.ts';
 
 /** Fills its parent. */
 export function ClientsView() {
-  const history = useHistory();
-  if (history === null) return null;
-  if (history.operations.length > 0) return <ClientsDrawing history={history} />;
+  const requests = useRequests()?.requests;
+  const namedFrom = useView(({ namedRequests }) => namedRequests?.firstAt ?? Infinity);
+  const isArmed = useView(({ clientFaults }) => clientFaults !== undefined);
+  const lanes = useMemo(() => requests && new RequestLanes(requests, namedFrom), [requests, namedFrom]);
+  const hasBegun = useCluster(({ pastAt }) => (lanes?.firstAt ?? Infinity) < (pastAt ?? Infinity));
+  if (lanes === undefined) return null;
+  if (hasBegun || isArmed) return <ClientsDrawing lanes={lanes} />;
   return (
     <p className="grid h-full place-content-center px-4 text-center text-dim" data-testid="clients-view">
       The commands of named clients, such as “alice: set x 1”, appear here.
@@ -39,76 +34,68 @@ export function ClientsView() {
   );
 }
 
-function ClientsDrawing({ history }: { history: LaneHistory }) {
-  const { ref, size } = useSize<HTMLDivElement>();
+function ClientsDrawing({ lanes }: { lanes: RequestLanes }) {
+  const { ref, size } = useSize<HTMLElement>();
+  const { end, setEnd, showProof } = usePeriodEnd();
+  const to = useCluster(({ pastAt }) => pastAt);
+  const feed = useView((view) => view.feed);
+  const faults = useView(({ clientFaults }) => clientFaults);
+  const witnesses = useView(({ judgement }) => judgement?.witnesses);
   const layout = useMemo(() => {
     const fontSize = ref.current ? Number.parseFloat(getComputedStyle(ref.current).fontSize) : 0;
-    return size.width > 0 && fontSize > 0
-      ? layOutLanes(history, { ...size, fontSize, measure: textWidth })
-      : null;
-  }, [history, ref, size]);
-  const canvas = useCanvas(size, (brush, colour) => {
-    if (layout !== null) paintShapes(brush, colour, laneShapes(layout, textWidth, false));
-  });
-  const shown = layout?.operations.toSorted((left, right) => left.from - right.from) ?? [];
+    if (size.width <= 0 || !(fontSize > 0)) return null;
+    const frame = { ...size, fontSize, measure: textWidth };
+    const excerpt = lanes.excerpt({ to, around: end?.at ?? null, count: operationsMax(frame), witnesses });
+    const markers = [...laneMarkers(feed, lanes.firstAt ?? Infinity), ...excerpt.markers];
+    return layOutLanes({ ...excerpt, markers, armed: armedLanes(faults) }, frame, { end });
+  }, [lanes, to, end, feed, faults, witnesses, ref, size]);
+  const { move, ...input } = usePeriodInput(ref, layout, setEnd);
+  const [scrollTop, setScrollTop] = useState(0);
   return (
     <fieldset className="lanes-drawing" data-testid="clients-view" aria-label="Clients" translate="no">
-      <Legend
-        operations={shown.map(({ operation }) => operation)}
-        hiddenClients={layout === null ? 0 : history.clients.length - layout.lanes.length}
-        hasEarlier={shown.length < history.operations.length}
+      <LaneLegend
+        layout={layout}
+        hiddenLanes={layout?.lanes.filter(({ y }) => y > size.height).length ?? 0}
+        onEarlier={() => move(-Math.max(1, layout?.operations.filter(({ enters }) => !enters).length ?? 0))}
+        onLatest={() => setEnd(null)}
+        onProof={showProof}
       />
-      <div ref={ref} className="client-lanes">
-        <canvas ref={canvas} style={size} />
-        {layout?.lanes.map(({ client, label, top, y }) => (
-          <LaneName
-            key={client}
-            client={client}
-            label={label}
-            style={{ left: 0.65 * layout.size, top, height: y - top, fontSize: layout.size }}
-          />
-        ))}
-        {shown.map(({ operation, from, to = layout?.right ?? from, top, bottom }) => (
-          <div
-            key={`${operation.client} ${operation.from} ${from}`}
-            role="img"
-            aria-label={summaryOf(operation)}
-            title={`${operation.description}\n${summaryOf(operation)}`}
-            data-testid="client-operation"
-            style={{ left: from, top, width: to - from, height: bottom - top }}
-          />
-        ))}
-      </div>
+      <ScrollRegion
+        ref={ref}
+        label="Lanes. The left and right arrow keys move the period"
+        className="client-lanes"
+        onScroll={({ currentTarget }) => setScrollTop(currentTarget.scrollTop)}
+        {...input}
+      >
+        {layout === null ? null : <Lanes layout={layout} size={size} scrollTop={scrollTop} />}
+      </ScrollRegion>
     </fieldset>
   );
 }
 
-function summaryOf({ client, words, note, detail, missed }: LaneOperation): string {
-  const notes = [note, detail, missed && `missed ${missed.client}: ${missed.words}`];
-  return `${client}: ${words} (${notes.filter(Boolean).join('; ')})`;
-}
-
-interface LegendProps {
-  operations: readonly LaneOperation[];
-  hiddenClients: number;
-  hasEarlier: boolean;
-}
-
-/** It has one line, because its height decides what the lanes below it show. */
-function Legend({ operations, hiddenClients, hasEarlier }: LegendProps) {
-  const isSimulated = useIsSimulated();
-  const scope = [
-    hiddenClients > 0 && `${count(hiddenClients)} more ${hiddenClients === 1 ? 'client' : 'clients'}`,
-    hasEarlier && 'latest operations',
-    isSimulated && 'simulated',
-    'not to scale',
-  ];
+/** Draws only the lanes that are in view. */
+function Lanes({ layout, size, scrollTop }: { layout: LaneLayout; size: Size; scrollTop: number }) {
+  const height = Math.max(size.height, Math.floor(layout.bottom));
+  const top = Math.min(scrollTop, height - size.height);
+  const viewport = { top, bottom: top + size.height };
+  const canvas = useCanvas(size, (brush, colour) => {
+    brush.translate(0, -top);
+    paintShapes(brush, colour, laneShapes(layout, textWidth, viewport));
+  });
+  const bars = layout.operations.filter((placed) => isInView(placed, viewport));
   return (
-    <p className="lanes-legend">
-      {operations.some(({ isWitness }) => isWitness) ? <b className="text-bad">Not linearizable</b> : null}
-      <span>◆ takes effect</span>
-      {operations.some(({ missed }) => missed) ? <span className="text-warn">← missed write</span> : null}
-      <span className="ml-auto truncate text-faint">{scope.filter(Boolean).join(' · ')}</span>
-    </p>
+    <div className="client-lanes-content" style={{ height }}>
+      <canvas ref={canvas} style={size} />
+      {layout.lanes
+        .filter((lane) => isInView({ top: lane.rowsTop, bottom: lane.y }, viewport))
+        .map((lane) => (
+          <LaneName key={lane.client} lane={lane} size={layout.size} viewport={viewport} />
+        ))}
+      {bars
+        .sort((left, right) => left.from - right.from)
+        .map((placed) => (
+          <LaneBar key={placed.operation.id} placed={placed} right={layout.right} />
+        ))}
+    </div>
   );
 }

@@ -15,7 +15,7 @@ import { showWrite } from '../../store/interface-store.ts';
 interface RowProps {
   row: RequestRow;
   position: number;
-  /** The position of the last row at or before the moment that the window shows. Null while it is live. */
+  /** The position of the row that a bar has opened, or else of the last one by the moment that a replay shows. */
   current: number | null;
 }
 

@@ -1,9 +1,9 @@
 // The Requests tab: the requests of other programs among the cluster's faults and elections, in order of time.
-import { useMemo, useRef } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { type ClientRequest, NO_REQUESTS } from '../../../analysis/model/client-request.ts';
 import { isNotable, type RequestRow, requestRows } from '../../../shared/requests/request-rows.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
-import { useStateOf, useStoreOf, useTape } from '../../hooks/panel-context.tsx';
+import { usePanel, useStateOf, useStoreOf, useTape } from '../../hooks/panel-context.tsx';
 import { useRequests } from '../../hooks/use-requests.ts';
 import { useSize } from '../../hooks/use-size.ts';
 import { count } from '../../model/text/format.ts';
@@ -41,7 +41,11 @@ export function RequestsPanel() {
   const marks = useTape(({ outline }) => outline?.marks);
   const filter = useStateOf(REQUESTS_STATE, (state) => state.requestFilter);
   const { requests, dropped, gaps } = list ?? NO_REQUESTS;
-  const shown = useMemo(() => requests.filter((request) => matches(request, filter)), [requests, filter]);
+  const shownId = useShownRequestId();
+  const shown = useMemo(
+    () => requests.filter((request) => request.id === shownId || matches(request, filter)),
+    [requests, filter, shownId],
+  );
   const notableCount = useMemo(() => requests.filter(isNotable).length, [requests]);
   const rows = useMemo(() => requestRows({ requests: shown, gaps }, marks ?? []), [shown, gaps, marks]);
   const summary = [
@@ -52,13 +56,30 @@ export function RequestsPanel() {
   return (
     <div className="flex h-full flex-col bg-surface" data-testid="requests" translate="no">
       <Filters filter={filter} notableCount={notableCount} summary={list ? summary.join('') : 'Loading…'} />
-      {list === null ? null : <RequestTable rows={rows} filter={filter} />}
+      {list === null ? null : <RequestTable rows={rows} filter={filter} shownId={shownId} />}
     </div>
   );
 }
 
-function RequestTable({ rows, filter }: { rows: readonly RequestRow[]; filter: RequestFilter }) {
-  const current = useTape(({ at }) => (at === null ? null : rows.findLastIndex((row) => row.at <= at)));
+/** Returns the request for which the tab was opened, until the tab closes or the timeline moves. */
+function useShownRequestId(): number | null {
+  const { ui } = usePanel();
+  const at = useTape((state) => state.at);
+  const [opened] = useState({ id: ui.getState().shownRequestId, at });
+  useEffect(() => ui.setState({ shownRequestId: null }), [ui]);
+  return at === opened.at ? opened.id : null;
+}
+
+interface RequestTableProps {
+  rows: readonly RequestRow[];
+  filter: RequestFilter;
+  shownId: number | null;
+}
+
+function RequestTable({ rows, filter, shownId }: RequestTableProps) {
+  const shown = useMemo(() => rows.findIndex((row) => 'id' in row && row.id === shownId), [rows, shownId]);
+  const atMoment = useTape(({ at }) => (at === null ? null : rows.findLastIndex((row) => row.at <= at)));
+  const current = shown === -1 ? atMoment : shown;
   const { ref, size } = useSize<HTMLDivElement>();
   const scroller = useRef<HTMLElement>(null);
   const { first, end, onScroll } = useRowWindow(scroller, {

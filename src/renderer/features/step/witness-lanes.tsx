@@ -2,7 +2,6 @@
 import { useMemo } from 'react';
 import type { ViolatingOperation } from '../../../../engine/protocol/control/stepping.ts';
 import { type LaneLayout, layOutLanes } from '../../../drawings/clients/lane-layout.ts';
-import { plainHistory } from '../../../drawings/clients/lane-model.ts';
 import { laneShapes } from '../../../drawings/clients/lane-shapes.ts';
 import { paintShapes, textWidth } from '../../components/paint-shapes.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
@@ -15,10 +14,10 @@ const WIDTH_PX_MAX = 2000;
 
 /** The drawing scrolls if the operations need more than the given width. */
 function layOut(witnesses: readonly ViolatingOperation[], widthMin: number): LaneLayout & { width: number } {
-  const history = plainHistory(witnesses.map((each) => ({ ...each, outcome: 'ok', isWitness: true })));
+  const operations = witnesses.map((each) => ({ ...each, outcome: 'ok', isWitness: true }) as const);
   for (let width = widthMin; ; width += WIDTH_STEP_PX) {
-    const layout = layOutLanes(history, { ...FRAME, width });
-    if (layout.operations.length === witnesses.length || width >= WIDTH_PX_MAX) return { ...layout, width };
+    const layout = layOutLanes({ operations, markers: [] }, { ...FRAME, width });
+    if (layout.period.start === 0 || width >= WIDTH_PX_MAX) return { ...layout, width };
   }
 }
 

@@ -9,9 +9,12 @@ const TEXTS: Record<ClientFault, Pick<Action, 'label' | 'description'>> = {
   'hold-request': { label: 'Hold the next request', description: 'It is executed when you release it' },
 };
 
+/** The lane of the faults that wait for any client. No client has this name, because it contains a space. */
+export const ANY_CLIENT = 'any client';
+
 /** A connection without a name, such as `#2`, cannot be selected, so its faults strike the next request of any client. */
 export function clientActions(lane: string, { clientFaults = [] }: ClusterView): ActionEntry[] {
-  const isNamed = !/^#\d+$/.test(lane);
+  const isNamed = lane !== ANY_CLIENT && !/^#\d+$/.test(lane);
   const selection = isNamed ? { client: lane } : {};
   const isHeld = clientFaults.some(
     (each) => each.kind === 'clientFault' && (!isNamed || each.client === lane),

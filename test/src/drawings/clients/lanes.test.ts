@@ -4,9 +4,9 @@ import { sleep } from '../../../../engine/client/timer.ts';
 import { Random } from '../../../../engine/platform/random.ts';
 import { CLIENT_FAULTS } from '../../../../engine/protocol/control/client-fault.ts';
 import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
-import { placeMoments } from '../../../../src/drawings/clients/lane-axis.ts';
-import { layOutLanes } from '../../../../src/drawings/clients/lane-layout.ts';
-import { requestLanes } from '../../../../src/drawings/clients/request-lanes.ts';
+import { layOutLanes, operationsMax } from '../../../../src/drawings/clients/lane-layout.ts';
+import { cursorAfter } from '../../../../src/drawings/clients/lane-moments.ts';
+import { RequestLanes } from '../../../../src/drawings/clients/request-lanes.ts';
 import { electionContext } from '../../../../src/drawings/election/current-election.ts';
 import { chooseSubject } from '../../../../src/drawings/overview/subject.ts';
 import { TapeIndex } from '../../../../src/playback/recording-index.ts';
@@ -18,13 +18,52 @@ import { allUp, host, leaderId, nodeIds, run, view, watch } from '../../backend/
 import { inVirtualTime } from '../../window/virtual-time.ts';
 
 const NAMES = ['alice', 'bob', 'carol'];
-const LIVE = { namedFrom: 0, to: null };
 /** The error of the conversion between a node's clock and the app's. */
 const CLOCK_MS = 0.01;
 const FRAME = { width: 940, height: 200, fontSize: 12, measure: (text, size) => text.length * size * 0.55 };
 
 const execute = (line: string) => host.call('console:execute', { line, confirmed: true });
 const readRequests = async () => (await new RequestMirror(host).read()).requests;
+const historyOf = (requests, options = {}) => new RequestLanes(requests).excerpt({ to: null, ...options });
+
+/** Lays out the period that ends at a cursor, from an excerpt, as the window does. */
+function draw(lanes: RequestLanes, frame, end = null) {
+  const excerpt = lanes.excerpt({ to: null, around: end?.at, count: operationsMax(frame) });
+  return layOutLanes(excerpt, frame, { end });
+}
+
+/** Compares a drawing with the requests that overlap its period. */
+function expectCompletePeriod(requests, layout, frame): void {
+  const { moments, period, operations, lanes } = layout;
+  const [from, to] = [moments.list[period.start].at, moments.list[period.end].at];
+  const isDrawn = ({ id, at, connection, reply }) =>
+    operations.some(
+      ({ operation }) =>
+        operation.id === id ||
+        // A series of rejections is one bar.
+        (reply?.kind === 'error' &&
+          /attempts/.test(operation.note) &&
+          operation.client === connection &&
+          operation.from <= at &&
+          at <= operation.to),
+    );
+  const missing = requests.filter((request) => {
+    const { at, clientEndedAt, reply, noReply, fault, discardedAt } = request;
+    const heldUntil = fault?.kind === 'hold-request' && !discardedAt ? (fault.releasedAt ?? Infinity) : 0;
+    const endedAt = Math.max(clientEndedAt ?? (reply ?? noReply)?.at ?? Infinity, heldUntil);
+    return at < to && endedAt > from && !isDrawn(request);
+  });
+  expect(missing).toEqual([]);
+  const clients = new Set(operations.map(({ operation }) => operation.client));
+  expect(new Set(lanes.map(({ client }) => client))).toEqual(clients);
+  for (const bar of operations) {
+    expect(bar.to ?? bar.from).toBeLessThanOrEqual(frame.width);
+    expect(bar.effect ?? Infinity).toBeGreaterThan(bar.release ?? 0);
+    const covers = (other) =>
+      other !== bar && other.top === bar.top && other.from <= bar.from && bar.from < (other.to ?? Infinity);
+    expect(operations.filter(covers)).toEqual([]);
+  }
+}
 
 function onCluster(seed: number, body: () => Promise<void>): Promise<void> {
   return inVirtualTime(seed, async () => {
@@ -76,7 +115,8 @@ async function runClients(seed: number) {
 test.each(seedsFrom(SEED, 3 * VOLUME))('seed %i', { timeout: 120_000 }, (seed) =>
   onCluster(seed, async () => {
     const log = await runClients(seed);
-    const history = requestLanes(await readRequests(), LIVE);
+    const requests = await readRequests();
+    const history = historyOf(requests);
     const { operations } = history;
     for (const call of log.filter(({ ok }) => ok)) {
       const bars = operations.filter(
@@ -111,6 +151,24 @@ test.each(seedsFrom(SEED, 3 * VOLUME))('seed %i', { timeout: 120_000 }, (seed) =
       else if (operation.outcome === 'ok') expect(result, operation.words).toBe(values.get(key) ?? '(nil)');
     }
     for (const [key, value] of values) expect(await run(`get ${key}`)).toBe(`"${value}"`);
+
+    const lanes = new RequestLanes(requests);
+    for (const [width, height] of [
+      [560, 90],
+      [940, 200],
+      [1900, 500],
+    ]) {
+      const frame = { ...FRAME, width, height };
+      const seen = new Set();
+      for (let layout = draw(lanes, frame); ; ) {
+        expectCompletePeriod(requests, layout, frame);
+        expect(layout.earlierCount + layout.operations.length + layout.laterCount).toBe(operations.length);
+        for (const { operation } of layout.operations) seen.add(operation.id);
+        if (layout.period.start === 0) break;
+        layout = draw(lanes, frame, layout.moments.moved(layout.period.end, -1));
+      }
+      expect(seen.size).toBe(operations.length);
+    }
   }),
 );
 
@@ -126,19 +184,18 @@ test('a stale read points to the write that it missed, and a recording has both 
     await run(`bob: at ${follower} get x --stale`);
     await sleep(500);
     const requests = await readRequests();
-    const read = requestLanes(requests, LIVE).operations.at(-1);
+    const read = historyOf(requests).operations.at(-1);
     expect(read).toMatchObject({ words: 'get x → apple', note: 'stale read', isWitness: false });
     expect(chooseSubject(view, [], electionContext(view)).subject).toBe('clients');
     expect(read.missed.words).toBe('set x pear → OK');
-    const before = requestLanes(requests, { ...LIVE, to: read.missed.from - 1 }).operations;
+    const before = historyOf(requests, { to: read.missed.from - 1 }).operations;
     expect(before.map(({ words }) => words)).toEqual(['set x apple → OK']);
 
     const text = (await recordingContent(host, 'a.jsonl', { withRequests: true })).join('');
     expect(text).not.toMatch(/apple|\bpear/);
     const index = new TapeIndex(0, () => {});
     for (const row of text.trim().split('\n')) index.add(row);
-    const range = { namedFrom: view.namedRequests.firstAt, to: null };
-    const recorded = requestLanes(index.requests.list().requests, range).operations.at(-1);
+    const recorded = historyOf(index.requests.list().requests).operations.at(-1);
     expect(recorded).toMatchObject({ client: 'bob', words: 'get x', missed: { words: 'set x → OK' } });
   }));
 
@@ -151,10 +208,57 @@ test('a held write ends when its client leaves, and takes effect after a newer o
       await sleep(10);
       await run(line);
     }
-    const [late, newer, read] = requestLanes(await readRequests(), LIVE).operations;
+    const [late, newer, read] = historyOf(await readRequests()).operations;
     expect(late).toMatchObject({ outcome: 'unknown', note: 'held, no reply', to: leftAt });
     expect(late.effectAt).toBeGreaterThan(newer.to);
     expect(read.words).toBe('get x → old');
+    const [bar] = draw(new RequestLanes(await readRequests()), FRAME).operations;
+    expect(bar.labelEnd).toBeGreaterThan(bar.effect);
+  }));
+
+test('a held request enters every later period until its node exits', () =>
+  onCluster(1, async () => {
+    await run('hold-request alice');
+    await execute('alice: at leader set x old');
+    const holder = leaderId();
+    const drawAfterWrites = async () => {
+      for (let step = 0; step < 30; step++) await sleep(1).then(() => run(`bob: set step ${step}`));
+      return draw(new RequestLanes(await readRequests()), FRAME);
+    };
+    const held = await drawAfterWrites();
+    expect(held.operations[0]).toMatchObject({
+      operation: { words: 'set x old' },
+      enters: true,
+      leaves: true,
+    });
+    await run(`kill n${holder}`);
+    expect((await drawAfterWrites()).lanes.map(({ client }) => client)).toEqual(['bob']);
+  }));
+
+test('a held read takes effect at its release', () =>
+  onCluster(1, async () => {
+    await run('hold-request zoe');
+    const reply = run('zoe: at leader get x');
+    for (const line of ['alice: get y', 'release-request']) {
+      await sleep(50);
+      await run(line);
+    }
+    await reply;
+    const [held, other] = historyOf(await readRequests()).operations;
+    expect(held.effectAt).toBeGreaterThan(other.to);
+  }));
+
+test('a bar shows the values that a transaction returned, and a write that changed nothing', () =>
+  onCluster(1, async () => {
+    const lock = 'txn if lock missing then set lock a; incr token else get lock';
+    for (const line of [lock, lock, 'delete none', 'set x 1']) await execute(`alice: at leader ${line}`);
+    const bars = historyOf(await readRequests()).operations;
+    expect(bars.map(({ words, note, isUnchanged }) => [words.split(' → ')[1], note, isUnchanged])).toEqual([
+      ['1', undefined, undefined],
+      ['a', 'condition failed, changed nothing', true],
+      [undefined, 'changed nothing', true],
+      ['OK', undefined, undefined],
+    ]);
   }));
 
 test('after a loss of acknowledged writes, only the operations that prove it are witnesses', () =>
@@ -171,7 +275,7 @@ test('after a loss of acknowledged writes, only the operations that prove it are
     await allUp();
     await run('bob: get x');
     await sleep(1500);
-    const { operations } = requestLanes(await readRequests(), LIVE, view.judgement.witnesses);
+    const { operations } = historyOf(await readRequests(), { witnesses: view.judgement.witnesses });
     expect(operations.filter(({ isWitness }) => isWitness)).toMatchObject([
       { words: 'set x 4 → OK' },
       { words: 'get x → (nil)', missed: { words: 'set x 4 → OK' } },
@@ -179,25 +283,79 @@ test('after a loss of acknowledged writes, only the operations that prove it are
   }));
 
 test('a kill after a commit is drawn after the mark of that commit', () => {
-  const write = { client: 'shop', from: 1, effectAt: 2, to: 2, isWrite: true, index: 4 };
+  const write = { client: 'shop', words: 'incr', from: 1, effectAt: 2, to: 2, isWrite: true, index: 4 };
   const kill = { at: 2, kind: 'fault', text: 'n1 killed after commit', followsCommit: true };
-  const axis = placeMoments([write], [kill], { stepPx: 1, barPx: () => 10, labelPx: () => 10 });
-  expect(axis.markers.get(kill)).toBeGreaterThan(axis.operations.get(write).effect);
+  const { markers, operations } = layOutLanes({ operations: [write], markers: [kill] }, FRAME);
+  expect(markers[0].x).toBeGreaterThan(operations[0].effect);
 });
 
-test('of 100,000 requests on 200 connections, the drawing has the latest and the last typed one', () => {
-  const requests = Array.from({ length: 100_000 }, (_, id) => ({
-    ...{ id, at: id, node: 1, command: 'get', text: 'get x', keys: ['x'], isWrite: false },
-    ...(id === 0 ? { connection: 'zoe', isFromConsole: true } : { connection: `#${id % 200}` }),
-    reply: { kind: 'ok', text: String(id), at: id + 0.5 },
+const readsOf = (length: number, connectionOf: (id: number) => string, timeOf = (id: number) => id) =>
+  Array.from({ length }, (_, id) => ({
+    id,
+    at: timeOf(id),
+    node: 1,
+    connection: connectionOf(id),
+    command: 'get',
+    text: 'get x',
+    keys: ['x'],
+    isWrite: false,
+    reply: { kind: 'ok', text: String(id), at: timeOf(id) + 0.5 },
   }));
-  const history = requestLanes(requests, LIVE);
-  const { lanes, operations, right, bottom } = layOutLanes({ ...history, markers: [] }, FRAME);
-  expect(history.clients).toHaveLength(201);
-  expect(lanes.map(({ client }) => client)).toEqual(['#0', '#1', '#2', '#3', '#4', 'zoe']);
-  expect(operations.map(({ operation }) => operation.words)).toEqual(
-    expect.arrayContaining(['get x → 0', 'get x → 99804']),
+
+test('of 100,000 requests on 200 connections, the most recently active lanes are in view', () => {
+  const requests = readsOf(100_000, (id) => `#${id % 200}`);
+  const lanes = new RequestLanes(requests);
+  const frame = { ...FRAME, height: 110 };
+  for (const [end, lastId] of [
+    [null, 99_999],
+    [cursorAfter(50_100.5), 50_100],
+  ]) {
+    const layout = draw(lanes, frame, end);
+    expectCompletePeriod(requests, layout, frame);
+    const inView = layout.lanes.filter(({ y }) => y <= frame.height).map(({ client }) => client);
+    expect(inView).toEqual(expect.arrayContaining([0, 1, 2].map((age) => `#${(lastId - age) % 200}`)));
+    expect(layout.lanes.length).toBeGreaterThan(inView.length);
+    expect(layout.earlierCount + layout.operations.length).toBe(lastId + 1);
+  }
+});
+
+test('a period can end within a pipeline whose requests have one time', () => {
+  const lanes = new RequestLanes(
+    readsOf(
+      1000,
+      () => 'shop',
+      () => 1,
+    ),
   );
-  expect(Math.max(...operations.map(({ to }) => to))).toBeLessThanOrEqual(right);
-  expect(bottom).toBeLessThanOrEqual(FRAME.height);
+  const latest = draw(lanes, FRAME);
+  const earlier = draw(lanes, FRAME, latest.moments.moved(latest.period.end, -10));
+  expect(Math.max(...latest.operations.map(({ to }) => to))).toBeLessThanOrEqual(latest.right);
+  expect(earlier.earlierCount).toBe(latest.earlierCount - 10);
+});
+
+test('a client with an armed fault has a lane, and shortened names differ', () => {
+  const names = [
+    'checkout-service-7d9f8-x2k4p',
+    'checkout-service-7d9f8-m8q1z',
+    'checkout-A-service-worker',
+    'checkout-B-service-worker',
+  ];
+  const history = historyOf(readsOf(4, (id) => names[id]));
+  const armed = [{ client: 'zoe', text: 'will lose a reply', at: 0 }];
+  const { lanes } = layOutLanes({ ...history, armed }, FRAME);
+  expect(lanes.map(({ label }) => label)).toEqual([
+    'checkout…-worker (1)',
+    'checkout…-worker (2)',
+    'checkout…8-m8q1z',
+    'checkout…8-x2k4p',
+    'zoe',
+  ]);
+});
+
+test('a period that begins at a lesson step leaves out what ended before, until it is moved', () => {
+  const history = historyOf(readsOf(4, () => 'shop'));
+  const layout = layOutLanes(history, FRAME, { end: null, notBefore: 2 });
+  expect(layout).toMatchObject({ earlierCount: 2, operations: { length: 2 } });
+  const end = layout.moments.moved(layout.period.end, -1);
+  expect(layOutLanes(history, FRAME, { end, notBefore: 2 }).operations).toHaveLength(4);
 });
