@@ -86,6 +86,18 @@ export function isStillHeld({ fault, discardedAt }: ClientRequest): boolean {
   return fault?.kind === 'hold-request' && fault.releasedAt === undefined && discardedAt === undefined;
 }
 
+/** Returns when the client stopped waiting for the reply, or null while it waits. */
+export function endOfWait({ clientEndedAt, reply, noReply }: ClientRequest): number | null {
+  return clientEndedAt ?? (reply ?? noReply)?.at ?? null;
+}
+
+/** Returns the time after which nothing is known to happen to a request. It is infinite while the request waits or is held. */
+export function lastActivityOf(request: ClientRequest): number {
+  const { at, fault, committedAt = at, discardedAt = at } = request;
+  const endedAt = isStillHeld(request) ? null : endOfWait(request);
+  return Math.max(at, endedAt ?? Number.POSITIVE_INFINITY, committedAt, fault?.releasedAt ?? at, discardedAt);
+}
+
 /** Returns whether the write was committed although its client may not know that. */
 export function isCommittedInDoubt(request: ClientRequest): boolean {
   return request.entry?.fate === 'committed' && isInDoubt(request);

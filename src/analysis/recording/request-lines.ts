@@ -1,8 +1,9 @@
-// Writes and reads the lines of a recording that hold other programs' requests. They follow all other lines.
+// Writes and reads the lines of a recording that hold the requests with their values. They follow all other lines.
 import { CLIENT_FAULTS } from '../../../engine/protocol/control/client-fault.ts';
 import {
   byArrival,
   type ClientRequest,
+  lastActivityOf,
   REQUESTS_MAX,
   type ReportGap,
   type RequestList,
@@ -12,7 +13,10 @@ import { integer, listOf, oneOf, shape, text, time } from './shapes.ts';
 
 const LINE_REQUESTS_MAX = 500;
 
-/** Returns the lines for the requests of other programs that arrived in a range. `recording` is a text that begins with the header. */
+/**
+ * Returns the lines for the requests that overlap a range. Those of named clients replace their recorded copies, which
+ * have no values. `recording` is a text that begins with the header.
+ */
 export function* requestLines(
   list: RequestList,
   { from, to }: { from: number; to: number },
@@ -20,7 +24,7 @@ export function* requestLines(
 ): Generator<string> {
   const { startedAt }: TapeHeader = JSON.parse(recording.slice(0, recording.indexOf('\n')));
   const isInRange = ({ at }: { at: number }): boolean => from <= at && at <= to;
-  const requests = list.requests.filter((each) => isInRange(each) && !each.isFromConsole);
+  const requests = list.requests.filter((each) => each.at <= to && lastActivityOf(each) >= from);
   for (let first = 0; first < requests.length; first += LINE_REQUESTS_MAX) {
     const part: RequestList = {
       requests: requests.slice(first, first + LINE_REQUESTS_MAX),

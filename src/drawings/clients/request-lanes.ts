@@ -1,5 +1,11 @@
 // Expresses the requests, as the nodes reported them, as the operations of the clients' lanes.
-import { type ClientRequest, isInDoubt, isStillHeld } from '../../analysis/model/client-request.ts';
+import {
+  type ClientRequest,
+  endOfWait,
+  isInDoubt,
+  isStillHeld,
+  lastActivityOf,
+} from '../../analysis/model/client-request.ts';
 import type { OrderWitness } from '../../analysis/model/cluster-view.ts';
 import { firstWhere } from '../../analysis/model/first-where.ts';
 import { effectTimes, MissedWrites } from './effect-times.ts';
@@ -35,7 +41,7 @@ export class RequestLanes {
     this.#laneNames = laneNames(requests);
     this.#groupRejections(requests);
     this.#endTimes = this.#requests.map((first) =>
-      this.#endTime(this.#rejections.get(first)?.at(-1) ?? first),
+      lastActivityOf(this.#rejections.get(first)?.at(-1) ?? first),
     );
   }
 
@@ -79,13 +85,6 @@ export class RequestLanes {
     }
   }
 
-  #endTime(request: ClientRequest): number {
-    if (isStillHeld(request)) return Infinity;
-    const { at, fault, discardedAt = at } = request;
-    const effectAt = this.#effectTimes.get(request) ?? at;
-    return Math.max(at, endOfWait(request) ?? Infinity, effectAt, fault?.releasedAt ?? at, discardedAt);
-  }
-
   #withMissedWrite(request: ClientRequest, now: number, witnesses: readonly OrderWitness[]): LaneOperation {
     const operation = this.#operation(request, now, witnesses);
     if (!(operation.isStale || operation.isWitness) || operation.outcome !== 'ok') return operation;
@@ -121,10 +120,6 @@ export class RequestLanes {
       isStale,
     };
   }
-}
-
-function endOfWait({ clientEndedAt, reply, noReply }: ClientRequest): number | null {
-  return clientEndedAt ?? (reply ?? noReply)?.at ?? null;
 }
 
 /** Returns what had happened to the request by a moment. */

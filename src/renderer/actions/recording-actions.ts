@@ -156,7 +156,7 @@ function arrangeFor(stores: Stores, recording: Recording): void {
   }));
 }
 
-/** Appends the live cluster's requests of other programs to the parts of a recording. */
+/** Appends the live cluster's requests, with their values, to the parts of a recording. */
 async function* addRequests(
   parts: AsyncIterable<string>,
   range: Edges,

@@ -2,6 +2,7 @@
 import { pickFile } from '../../actions/files.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
 import { useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useHasRequests } from '../../hooks/use-requests.ts';
 import { SHIPPED } from '../../transport/shipped-recordings.ts';
 
 const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
@@ -15,7 +16,7 @@ export function useRecordingsMenu(): MenuEntry {
   const { tape, actions } = usePanel();
   const { cluster, host } = useMode();
   const hasLive = useTape((state) => state.hasLive);
-  const hasRequests = useTape((state) => state.hasLiveRequests);
+  const hasRequests = useHasRequests();
   const ranges = (as: 'recording' | 'page', withRequests: boolean): MenuEntry[] =>
     RANGES.map(([label, lastMs]) => ({
       kind: 'item',
@@ -28,7 +29,7 @@ export function useRecordingsMenu(): MenuEntry {
     }));
   const saves = (as: 'recording' | 'page'): MenuEntry[] => {
     if (!hasRequests) return ranges(as, false);
-    const label = 'With the keys and values of other programs’ requests';
+    const label = 'With the keys and values of all requests';
     return [
       ...ranges(as, false),
       { kind: 'separator', id: 'requests' },

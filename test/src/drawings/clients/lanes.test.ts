@@ -172,7 +172,7 @@ test.each(seedsFrom(SEED, 3 * VOLUME))('seed %i', { timeout: 120_000 }, (seed) =
   }),
 );
 
-test('a stale read points to the write that it missed, and a recording has both without their values', () =>
+test('a stale read points to the write that it missed, and a recording has their values only on request', () =>
   onCluster(1, async () => {
     const follower = `n${nodeIds().find((nodeId) => nodeId !== leaderId())}`;
     await run('alice: set x apple');
@@ -191,12 +191,17 @@ test('a stale read points to the write that it missed, and a recording has both 
     const before = historyOf(requests, { to: read.missed.from - 1 }).operations;
     expect(before.map(({ words }) => words)).toEqual(['set x apple → OK']);
 
-    const text = (await recordingContent(host, 'a.jsonl', { withRequests: true })).join('');
+    const save = async (options) => (await recordingContent(host, 'a.jsonl', options)).join('');
+    const replayOf = (text: string) => {
+      const index = new TapeIndex(0, () => {});
+      for (const row of text.trim().split('\n')) index.add(row);
+      return historyOf(index.requests.list().requests);
+    };
+    const text = await save({});
     expect(text).not.toMatch(/apple|\bpear/);
-    const index = new TapeIndex(0, () => {});
-    for (const row of text.trim().split('\n')) index.add(row);
-    const recorded = historyOf(index.requests.list().requests).operations.at(-1);
+    const recorded = replayOf(text).operations.at(-1);
     expect(recorded).toMatchObject({ client: 'bob', words: 'get x', missed: { words: 'set x → OK' } });
+    expect(replayOf(await save({ withRequests: true }))).toEqual(historyOf(requests));
   }));
 
 test('a held write ends when its client leaves, and takes effect after a newer one', () =>
