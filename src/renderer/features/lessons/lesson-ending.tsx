@@ -1,19 +1,17 @@
 // The end of a lesson: its result, the questions to review, and the next lesson of the course.
 
 import { ArrowRight } from 'lucide-react';
-import { type ReactNode, useEffect, useState } from 'react';
+import { type ReactNode, useEffect } from 'react';
 import { tallyWords } from '../../../analysis/model/lesson-text.ts';
 import type { LessonView } from '../../../analysis/model/lesson-view.ts';
 import { isOpen } from '../../../analysis/model/work-summary.ts';
-import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { useMode, usePanel } from '../../hooks/panel-context.tsx';
-import { pathOf } from './course-paths.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 import { Summary } from './lesson-summary.tsx';
-import { useLessons } from './use-lessons.ts';
+import { useOffers } from './use-offers.ts';
 
 const CopyLink = deferred('CopyLink');
 const HAND_IN = 'Copy the link to hand in';
@@ -68,14 +66,9 @@ export function Ending({ lesson }: { lesson: LessonView }) {
 /** The footer at the end: the link to hand in, or else the challenge and the next lesson or the list. */
 export function EndButtons({ lesson }: { lesson: LessonView }): ReactNode {
   const { ui, actions } = usePanel();
-  const { following, challenge, isHomework } = useOffers(lesson);
-  const [isStarting, setStarting] = useState(false);
-  const open = async () => {
-    if (following === undefined) return ui.setState({ overlay: 'lessons' });
-    setStarting(true);
-    await actions.startLesson({ name: following.name });
-    setStarting(false);
-  };
+  const { isKnown, following, challenge, isHomework, isStarting, startFollowing } = useOffers(lesson);
+  const open = () => (following === undefined ? ui.setState({ overlay: 'lessons' }) : startFollowing());
+  if (!isKnown) return null;
   if (isHomework) return <CopyLink kind="primary" data-forward label={HAND_IN} />;
   return (
     <>
@@ -93,29 +86,4 @@ export function EndButtons({ lesson }: { lesson: LessonView }): ReactNode {
       </Button>
     </>
   );
-}
-
-function useOffers({ name, summary, ended }: LessonView) {
-  const { lessons } = useLessons();
-  const { answers = [], goals = [] } = summary ?? {};
-  const isAdded = lessons.some((each) => each.name === name && each.section.id === 'added');
-  // A lesson that fails has not graded its goals, but the link contains the moves.
-  const mayHaveUngradedWork = isAdded && ended?.held === false && !ended.hasSkips;
-  const hasWork = useMode().host === 'page' && (answers.length + goals.length > 0 || mayHaveUngradedWork);
-  return {
-    following: followingLesson(lessons, name),
-    challenge: lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null),
-    hasWork,
-    isHomework: hasWork && (isAdded || answers.some(({ correct }) => correct === null)),
-  };
-}
-
-/** Follows the path. A reader who has left it for a folded lesson continues with that topic. */
-function followingLesson(lessons: readonly LessonBrief[], name: string | undefined): LessonBrief | undefined {
-  const taught = lessons.find((lesson) => lesson.name === name)?.follows ?? name;
-  const [current, ...later] = lessons.slice(lessons.findIndex((lesson) => lesson.name === taught));
-  const topic = current?.isOnPath ? undefined : current?.section.id;
-  return later
-    .filter((lesson) => current && pathOf(lesson) === pathOf(current))
-    .find(({ isOnPath, section, refusal }) => refusal === null && (isOnPath || section.id === topic));
 }

@@ -23,6 +23,7 @@ import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-
 import { pause } from '../../store/play-store.ts';
 import type { StateDefinition } from '../../store/stores.ts';
 import { type Forfeit, forfeitAt } from './forfeit.tsx';
+import { useOffers } from './use-offers.ts';
 import { useSecondPress } from './use-second-press.ts';
 
 export interface Steps {
@@ -108,7 +109,9 @@ export function useSteps(lesson: LessonView): Steps {
       if (!isMultiple) void actions.nextInLesson(option);
     },
   };
-  useKeys(steps);
+  const { startFollowing } = useOffers(lesson);
+  const hasEnded = stop.prompt.kind === 'end' && lesson.ended !== null && stop.ownMoves === 0;
+  useKeys(steps, hasEnded && !isPast && !isRunning && !isPlaying ? startFollowing : null);
   return steps;
 }
 
@@ -160,8 +163,14 @@ function useReplay(lesson: LessonView, isPast: boolean) {
 /** Outside Present, these keys scroll or browse the command history. */
 const SCROLL_KEYS: readonly string[] = ['ArrowUp', 'ArrowDown'];
 
-/** The arrow keys move between stops. In Present, they pass every stop, and 1 to 9 choose an answer. */
-function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Steps): void {
+/**
+ * The arrow keys move between stops. In Present, they pass every stop, and 1 to 9 choose an answer. `startFollowing` is
+ * set at the lesson's end, where Page Down calls it.
+ */
+function useKeys(
+  { stop: { prompt }, canAnswer, back, next, pass, answer }: Steps,
+  startFollowing: (() => Promise<void>) | null,
+): void {
   const isPresenting = useInterface((state) => state.isPresenting);
   const optionCount = isPresenting && canAnswer && prompt.kind === 'question' ? prompt.options.length : 0;
   const motionEndedAt = useRef(Number.NEGATIVE_INFINITY);
@@ -183,6 +192,7 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Step
       isTaken(passesPrompt(event) ? null : event.target);
     const move = ({ key }: KeyboardEvent) => {
       if (directionOf(key) === 'back') back();
+      else if (key === 'PageDown' && startFollowing !== null) void startFollowing();
       else if (isPresenting) pass();
       else next();
     };

@@ -347,7 +347,8 @@ test.each([
 );
 
 test('says at the end how much was foreseen, and what was not as expected', async () => {
-  const { happen } = await openPanel(<App />);
+  const { bridge, happen } = await openPanel(<App />);
+  bridge.answers['lesson:list'] = () => [];
   const answered = {
     ...question,
     chosen: 2,
@@ -359,6 +360,23 @@ test('says at the end how much was foreseen, and what was not as expected', asyn
   expect(stepText()).toMatch(/Lesson complete0 of 1 correct\..*n2\. n2 has all votes\./);
   happen(lesson({ stop: end, ended: { held: false, why: 'The cluster has no leader.' } }));
   expect(screen.getByTestId('lesson').textContent).toContain('The cluster has no leader.');
+});
+
+test('Page Down at the end starts the next lesson, whose button never has another label', async () => {
+  const { bridge, happen } = await openPanel(<App />);
+  const brief = (name: string) => ({
+    name,
+    title: name,
+    section: { id: 'applications' },
+    isOnPath: true,
+    refusal: null,
+  });
+  bridge.answers['lesson:list'] = () => [brief('first'), brief('second')] as never;
+  happen(lesson({ name: 'first', stop: stop(4, { kind: 'end' }), ended: { held: true, why: null } }));
+  expect(screen.queryByText('All lessons')).toBeNull();
+  await screen.findByText('Next lesson');
+  fireEvent.keyDown(document.body, { key: 'PageDown' });
+  await vi.waitFor(() => expect(bridge.asked('lesson:start')).toMatchObject([{ name: 'second' }]));
 });
 
 test('an expected violation gets a warning instead of a check mark', async () => {
