@@ -15,7 +15,12 @@ import {
 } from '../model/cluster-view.ts';
 import { isCovered } from '../model/covered-damage.ts';
 import { exitCause } from '../model/exit-cause.ts';
-import type { FaultObservation, IncidentSetup, InjectedFault } from '../model/fault-result.ts';
+import {
+  electionsOf,
+  type FaultObservation,
+  type IncidentSetup,
+  type InjectedFault,
+} from '../model/fault-result.ts';
 import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
 import { isDown } from '../model/process-state.ts';
@@ -71,6 +76,7 @@ export class Incident {
   #term: number;
   #faults: TrackedFault[] = [];
   #observations: FaultObservation[] = [];
+  #electionCount = 0;
   readonly #processes = new Map<NodeId, ProcessView>();
   readonly #recoveries = new Map<NodeId, Recovery>();
 
@@ -200,7 +206,9 @@ export class Incident {
 
   /** Returns a copy that later changes do not affect. */
   describe(): Omit<Measurements, 'id' | 'verdict'> {
+    const droppedElections = this.#electionCount - electionsOf({ observations: this.#observations }).length;
     return {
+      ...(droppedElections > 0 && { droppedElections }),
       setup: this.#setup,
       startedAt: this.startedAt,
       endedAt: this.endedAt,
@@ -211,6 +219,7 @@ export class Incident {
 
   #observe<Observation extends FaultObservation>(observation: Observation): Observation {
     this.#observations = trimObservations([...this.#observations, observation]);
+    if (observation.kind === 'leaderElected') this.#electionCount += 1;
     if (observation.kind !== 'lagging') this.revision += 1;
     return observation;
   }

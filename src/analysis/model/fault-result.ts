@@ -26,6 +26,8 @@ export interface FaultResult {
   faults: readonly InjectedFault[];
   /** Oldest first. At most OBSERVATIONS_MAX are kept, including the latest elections. */
   observations: readonly FaultObservation[];
+  /** The number of won elections that `observations` no longer includes. Absent if there are none. */
+  droppedElections?: number | undefined;
   verdict: FaultVerdict;
   /** Absent if the incident cannot be compared with others: in a lesson, and for a `failover`. */
   setup?: IncidentSetup | undefined;
