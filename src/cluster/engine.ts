@@ -4,6 +4,7 @@ import type { ReadText, TlsFiles } from '../../engine/client/tls/tls-files.ts';
 import type { ClusterEngine, EngineProfile } from '../../engine/protocol/control/engine-profile.ts';
 import type { AttachRequest } from '../analysis/model/attach-request.ts';
 import type { Attached } from './attach/attached.ts';
+import type { OpenMemberSource } from './attach/member-source.ts';
 
 export interface Engine {
   name: ClusterEngine;
@@ -35,6 +36,8 @@ export interface Engine {
   };
   /** The environment variables that hold a client's credentials. */
   variables: { ca: string; cert: string; key: string; password: string; user?: string };
+  /** Loads the reader of members that were added to a local cluster by hand. Absent if they are Quorumlab nodes. */
+  loadMemberSource?(): Promise<OpenMemberSource>;
   /** Set if the addresses of the members are http(s) URLs. */
   urls?: UrlAccess;
 }

@@ -25,6 +25,10 @@ export const ETCD: Engine = {
     password: 'ETCDCTL_PASSWORD',
     user: 'ETCDCTL_USER',
   },
+  async loadMemberSource() {
+    const { AddedMembers } = await import('./attach/added-members.ts');
+    return (cluster) => new AddedMembers(cluster);
+  },
   urls: {
     attach: async (...args) => (await import('./attach/open-etcd.ts')).openEtcd(...args),
     diagnose: async (...args) => (await import('./attach/diagnose-address.ts')).diagnoseNodeAddress(...args),

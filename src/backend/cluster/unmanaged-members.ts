@@ -1,10 +1,11 @@
 // Members of the panel's cluster that somebody has started by hand. They are asked like those of an attached cluster, so that
 // the picture has all who vote.
 
+import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
-import type { MemberSource } from '../../cluster/attach/member-source.ts';
+import type { MemberSource, OpenMemberSource } from '../../cluster/attach/member-source.ts';
 import { AskedMember } from '../../cluster/attach/polled-member.ts';
 
 /** When one of the panel's nodes tells one of these, an outsider may have come, gone or been elected. */
@@ -15,12 +16,19 @@ const TIDINGS: readonly NodeEvent['event']['type'][] = [
   'peerDisconnected',
 ];
 
+/** Returns how new a node's list of members is. A polled node reports no position for it, so the latest leader's counts. */
+function recencyOf(status: NodeStatus): { term: number; index: number } {
+  const { role, currentTerm, lastLogTerm, configurationIndex } = status.raft;
+  if (profileOf(status).isPolled) return { term: role === 'leader' ? currentTerm : 0, index: 0 };
+  return { term: lastLogTerm, index: configurationIndex };
+}
+
 export class Outsiders {
   onJoined: ((nodeId: NodeId) => void) | undefined;
   readonly #listener: AttachedListener;
   readonly #members = new Map<NodeId, AskedMember>();
   readonly #ownIds: () => readonly NodeId[];
-  readonly #openSource: ((clusterId: string) => MemberSource) | undefined;
+  readonly #openSource: OpenMemberSource | undefined;
   #source: MemberSource | null = null;
   /** How new the list of members is that counts. */
   #listed = { term: 0, index: 0 };
@@ -31,11 +39,7 @@ export class Outsiders {
    * `ownIds` returns the nodes that the panel runs or has removed, because a log that is behind or damaged still lists the
    * latter. Without `openSource`, no other member is followed.
    */
-  constructor(
-    listener: AttachedListener,
-    ownIds: () => readonly NodeId[],
-    openSource?: (clusterId: string) => MemberSource,
-  ) {
+  constructor(listener: AttachedListener, ownIds: () => readonly NodeId[], openSource?: OpenMemberSource) {
     this.#openSource = openSource;
     this.#listener = listener;
     this.#ownIds = ownIds;
@@ -61,8 +65,9 @@ export class Outsiders {
   }
 
   /** A node that is behind the others changes nothing. */
-  #followMembers({ members, raft, clusterId }: NodeStatus): void {
-    const told = { term: raft.lastLogTerm, index: raft.configurationIndex };
+  #followMembers(status: NodeStatus): void {
+    const { members, clusterId } = status;
+    const told = recencyOf(status);
     const isOlder = (told.term - this.#listed.term || told.index - this.#listed.index) < 0;
     if (this.#isClosed || isOlder || members.length === 0) return;
     this.#listed = told;
@@ -95,7 +100,7 @@ export class Outsiders {
 
   #meet(nodeId: NodeId, address: string, clusterId: string): void {
     if (this.#openSource === undefined) return;
-    this.#source ??= this.#openSource(clusterId);
+    this.#source ??= this.#openSource({ clusterId, addresses: () => this.#addresses });
     const member = new AskedMember({ nodeId, address, source: this.#source, listener: this.#listener });
     this.#members.set(nodeId, member);
     // It is shown with its first answer, or the lack of one: nobody here has seen it start.

@@ -1,6 +1,6 @@
 import { Random } from '../../../engine/platform/random.ts';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
-import type { MemberSource } from '../../cluster/attach/member-source.ts';
+import type { OpenMemberSource } from '../../cluster/attach/member-source.ts';
 import type { AppInfo } from '../../shared/contract.ts';
 import type { GoalChecker } from '../lessons/goal-result.ts';
 import type { TapeLimits } from '../recorder/recording-ring.ts';
@@ -11,7 +11,7 @@ export interface PanelHostOptions {
   /** Runs sandbox nodes, which are always in memory and in step mode. */
   sandbox?: SandboxKind | undefined;
   /** Reads the members that were started elsewhere. Absent in memory, where no other program can join. */
-  openMemberSource?: (clusterId: string) => MemberSource;
+  openMemberSource?: OpenMemberSource;
   /** Prints a note about the launch, such as a moved port, in the terminal. */
   printNote?: (text: string) => void;
   host: AppInfo['host'];

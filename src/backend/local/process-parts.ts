@@ -1,6 +1,5 @@
 // The lowest layer of the local backend: the node processes. It reports through events and knows no other part.
 
-import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Action } from '../../analysis/model/action.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
@@ -63,8 +62,7 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     random: options.sandbox ? () => SANDBOX_DRAW : randomOf(options, 'faults'),
     outsiders: () => outsiders.addresses,
     listener: {
-      // If members cannot be added, the nodes list only the members that the backend has started.
-      ...(PROFILES[folder.engine].unsupported.members === undefined ? outsiders.ofOwnNodes : nodes),
+      ...outsiders.ofOwnNodes,
       onRemark: (text, nodeId, options) => events.emit('notice', text, nodeId, options),
       onAction: (action) => events.emit('action', action),
       onTruncated: (lastIndex) => events.emit('truncated', lastIndex),

@@ -1,6 +1,8 @@
 // Passes the reports of the cluster's nodes, managed or not, to the recorder and the incident reducer.
 
+import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
 import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
@@ -29,6 +31,10 @@ export function pictureListener({
     if (faults.disk.length + faults.links.length > 0) faulty.add(nodeId);
     return hadFaults || faulty.has(nodeId) ? { ...report, event: { ...event, faults } } : null;
   };
+  /** An unmanaged member of a polled store has no adapter that the clients could use. */
+  const servesClients = ({ isElsewhere }: ProcessView): boolean =>
+    !isElsewhere ||
+    !recorder.view().nodes.some(({ status }) => status !== null && profileOf(status).isPolled);
   return {
     onProcess(process) {
       if (process.state === 'starting') faulty.delete(process.nodeId);
@@ -38,7 +44,7 @@ export function pictureListener({
       if (hasMoved && process.isElsewhere === undefined) clients.renew();
       recorder.add({ type: 'process', process });
       tracker.step({ type: 'process', process });
-      if (process.state === 'running') clients.meet(process.clientAddress);
+      if (process.state === 'running' && servesClients(process)) clients.meet(process.clientAddress);
     },
     onStatus: (status) => recorder.add({ type: 'status', status: statusWithoutPace(status) }),
     onEvents(events) {

@@ -1,7 +1,7 @@
 // Asks the members of a cluster that somebody else has started. There is one implementation for our own nodes, and one for etcd.
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 
 export interface Leader {
   nodeId: NodeId;
@@ -17,6 +17,15 @@ export class OtherCluster extends Error {
     super(`${address}: this address belongs to a member of a different cluster`);
   }
 }
+
+/** A cluster that this app has started. */
+export interface LocalMembers {
+  clusterId: string;
+  /** Returns all its members, including those that were started elsewhere. */
+  addresses(): readonly MemberAddress[];
+}
+
+export type OpenMemberSource = (cluster: LocalMembers) => MemberSource;
 
 export interface MemberSource {
   readonly engine: ClusterEngine;

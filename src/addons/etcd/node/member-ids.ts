@@ -7,6 +7,11 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 const ADDED_MIN = 100;
 const ADDED_COUNT = 900n;
 
+/** Returns the node ID of a member that was added later, from its etcd ID in hexadecimal. */
+export function addedNodeId(memberId: string): NodeId {
+  return ADDED_MIN + Number(BigInt(`0x${memberId}`) % ADDED_COUNT);
+}
+
 export class MemberIds {
   /** By etcd's ids in hexadecimal. */
   readonly #ids: Map<string, NodeId>;
@@ -29,7 +34,7 @@ export class MemberIds {
     const known = this.#ids.get(memberId);
     if (known !== undefined) return known;
     if (!/^[1-9a-f][0-9a-f]*$/.test(memberId)) return 0;
-    const nodeId = ADDED_MIN + Number(BigInt(`0x${memberId}`) % ADDED_COUNT);
+    const nodeId = addedNodeId(memberId);
     this.#ids.set(memberId, nodeId);
     return nodeId;
   };
