@@ -20,7 +20,7 @@ const GOAL_EDITED =
   'The goal may have been edited after this attempt, and the link does not contain moves that the student undid.';
 
 const EVALUATION_CORRECTED =
-  'The student used an earlier release, which counted a condition of this goal from before the previous step, and so may have shown a wrong result.';
+  'The student used an earlier release, which evaluated a condition of this goal differently, and so may have shown a wrong result.';
 
 const UNTOUCHED_GOAL: PlacedGoal = { attempts: [], hints: 0, solution: 'unseen' };
 

@@ -1,7 +1,9 @@
 // Evaluates a goal. The window, the grader and the check of a lesson's solution all use it, so they cannot disagree.
 
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
+import type { FinishedRequest } from '../../../engine/protocol/control/stepping.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
+import { claimsBetween } from '../../shared/lessons/elections.ts';
 import type { NodeHistory } from '../../shared/lessons/node-history.ts';
 import { finishedBetween, type Reply, resultText } from '../../shared/lessons/replies.ts';
 import type { LessonRun, Outcome } from '../../shared/lessons/run-lesson.ts';
@@ -37,8 +39,9 @@ export function evaluateGoal(
   run.rewindHistory(history, moves);
   return run.evaluate(instruction.expect, {
     start: moves[0]?.before,
-    reply: replyAfter(moves),
-    latestRequest: shortened(describeLatestRequest(moves), REQUEST_CHARS_MAX),
+    reply: replyAfter(moves, instruction),
+    latestRequest: shortened(describeLatestRequest(moves, instruction), REQUEST_CHARS_MAX),
+    claims: moves.flatMap(({ before, after }) => claimsBetween(before, after)),
     recoveredIds: moves.flatMap(recoveredIds),
   });
 }
@@ -54,24 +57,31 @@ export function isReached(outcomes: readonly Pick<Outcome, 'held'>[]): boolean {
   return outcomes.every(({ held }) => held);
 }
 
-/** Returns the reply to the last move, and the requests that any move has finished. */
-function replyAfter(moves: readonly MadeMove[]): Reply | null {
+/** Returns the replies that count for the goal. */
+function replyAfter(moves: readonly MadeMove[], { countsOnlyLastReply }: ChallengeInstruction): Reply | null {
   const last = moves.at(-1);
-  const finished = moves.flatMap(({ before, after }) => finishedBetween(before, after));
-  return last === undefined ? null : { ...replyOf(last), finished };
+  if (last === undefined) return null;
+  const earlier = countsOnlyLastReply ? [] : moves.slice(0, -1).map(replyOf);
+  return { ...replyOf(last), finished: finishedDuring(moves), earlier };
 }
 
-function describeLatestRequest(moves: readonly MadeMove[]): string {
+function finishedDuring(moves: readonly MadeMove[]): FinishedRequest[] {
+  return moves.flatMap(({ before, after }) => finishedBetween(before, after));
+}
+
+function describeLatestRequest(
+  moves: readonly MadeMove[],
+  { countsOnlyLastReply }: ChallengeInstruction,
+): string {
   const position = moves.findLastIndex(isRequest);
   const move = moves[position];
   if (move === undefined) return 'no key command has been sent';
   if (move.reply?.isPending) {
-    const result = replyAfter(moves.slice(position))?.finished?.findLast(({ line }) => line === move.line);
+    const result = finishedDuring(moves.slice(position)).findLast(({ line }) => line === move.line);
     return result === undefined ? `${move.line} has no reply yet` : resultText(result);
   }
-  // An immediate reply counts only until the next move.
   const text = resultText({ line: move.line, ...replyOf(move) });
-  return position === moves.length - 1 ? text : `before the last move, ${text}`;
+  return countsOnlyLastReply && position < moves.length - 1 ? `before the last move, ${text}` : text;
 }
 
 /** Returns the nodes that reported a new recovery. Its time cannot show that, because an undo replays earlier moves. */

@@ -10,6 +10,7 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { mergeWork } from '../../shared/lessons/merge-work.ts';
 import { type PlacedAttempt, type PlacedWork, placeWork } from '../../shared/lessons/place-work.ts';
 import {
+  EVALUATION_VERSION,
   type Revision,
   type StoredAttempt,
   type StoredTask,
@@ -141,13 +142,12 @@ export class WorkRecord {
     return this.solution(step) !== undefined;
   }
 
-  /** Returns whether an edit of the lesson has left the goal without the moves that the reader had made for it. */
+  /** Returns whether the goal or its evaluation has changed since the reader's moves, which do not reach it. */
   isGoalChanged(step: number): boolean {
     const { attempts = [], isChanged = false } = this.#placed.goals[step] ?? {};
-    return (
-      !this.isSolved(step) &&
-      (isChanged || attempts.some(({ isSolved, isCurrent }) => isSolved && !isCurrent))
-    );
+    const isOutdated = ({ isSolved, isCurrent, isEdited, hadOtherEvaluation }: PlacedAttempt): boolean =>
+      (isSolved && !isCurrent) || isEdited || hadOtherEvaluation === true;
+    return !this.isSolved(step) && (isChanged || attempts.some(isOutdated));
   }
 
   /** Returns whether the solution was played before the reader had solved the challenge. */
@@ -158,7 +158,11 @@ export class WorkRecord {
   }
 
   #attemptWork(step: number, attempt: StoredAttempt): Pick<TaskWork, 'attempts'> {
-    return { attempts: [{ ...attempt, goalChecksum: goalChecksum(this.#lesson, step) }] };
+    return {
+      attempts: [
+        { ...attempt, goalChecksum: goalChecksum(this.#lesson, step), evaluation: EVALUATION_VERSION },
+      ],
+    };
   }
 
   #add(step: number, kind: StoredTask['kind'], work: Omit<TaskWork, 'text'>): void {

@@ -57,7 +57,7 @@ export interface MadeMove extends SavedMove {
   after: MoveState;
 }
 
-export type MoveState = Pick<ClusterView, 'nodes' | 'step'>;
+export type MoveState = Pick<ClusterView, 'clusterId' | 'nodes' | 'feed' | 'step'>;
 
 /** A state to which the sandbox can return, whatever moves were made or undone since. */
 export interface MovesMark {

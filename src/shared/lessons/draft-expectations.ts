@@ -3,6 +3,7 @@
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
+import { claimsBetween } from './elections.ts';
 import { highestTerm, type Observation, parseExpectation } from './expectation.ts';
 import { idsInState } from './texts.ts';
 import type { TypedLine } from './typed-line.ts';
@@ -55,7 +56,7 @@ export function observedExpectations(typed: TypedLine, aftermath: Aftermath): st
   if (hasClient && failover?.firstAcknowledgedAt)
     expect.push(`writes ${within(failover.firstAcknowledgedAt)}`);
   if (!ok) return ['refused', ...expect];
-  const isCalm = !isKeyCommand && until - to >= CALM_MS * pace && highestTerm(after) === highestTerm(before);
+  const isCalm = !isKeyCommand && until - to >= CALM_MS * pace && claimsBetween(before, after).length === 0;
   return expect.length === 0 && isCalm && !awaitsTrigger(typed, after)
     ? [`no election for ${CALM_MS / 1000}s`]
     : expect;
@@ -64,8 +65,7 @@ export function observedExpectations(typed: TypedLine, aftermath: Aftermath): st
 /** Returns the conditions that changed from false to true, each with the time at which it first held. */
 function firstTimes(typed: TypedLine, { viewAt, until, after }: Aftermath): Map<string, number> {
   const { command, from, to, pace, before } = typed;
-  const leader = latestClaimant(before)?.process.nodeId ?? null;
-  const since = { from, at: to, leader, term: highestTerm(before) };
+  const since = { from, at: to, state: before, term: highestTerm(before) };
   const isTrue = (text: string, view: ClusterView): boolean =>
     holds(text, { view, now: view.at, since, pace });
   // These restart all nodes, and then any of them may lead.

@@ -9,6 +9,7 @@ import { latestClaimant } from '../../analysis/model/leader.ts';
 import { RULES } from '../../checkers/recording/rules.ts';
 import { unitMs } from '../console/durations.ts';
 import { ABOUT_CLIENT, CLIENT_EXPECTATIONS, type ClientReplies } from './client-expectations.ts';
+import { type Claim, type ElectionState, firstElection, newLeaderObstacle } from './elections.ts';
 import { isExpectedReply, normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';
 import { SPEED_EXPECTATIONS } from './speed-expectations.ts';
@@ -57,8 +58,8 @@ export interface Observation extends ClientReplies {
   view: ClusterView;
   /** Milliseconds since 1970. */
   now: number;
-  /** When its commands began and when they were done, and who led in which term before. `nodes` are those after the commands. */
-  since: { from: number; at: number; leader: NodeId | null; term: number; nodes?: ClusterView['nodes'] };
+  /** When its commands began and when they were done, and the state and highest term before them. `nodes` are those after the commands. */
+  since: { from: number; at: number; state: ElectionState; term: number; nodes?: ClusterView['nodes'] };
   /** Who led before the present leader; null when nobody did in this lesson. */
   former: NodeId | null;
   /** The node that was added last; without one the highest id. */
@@ -70,6 +71,8 @@ export interface Observation extends ClientReplies {
   latestRequest?: string;
   /** In a goal, the nodes that have recovered their files since its start. */
   recoveredIds?: readonly NodeId[];
+  /** In a goal, the candidates and leaders that its moves have made. */
+  claims?: readonly Claim[];
   /** The cluster is so many times slower than usual. */
   pace: number;
   /** The result of `inquire`. */
@@ -86,6 +89,8 @@ export interface WriteReport {
   unknown: number;
   /** Acknowledged, and not there when all were read back the last time; null: they were not read back yet. */
   lost: number | null;
+  /** The number of writes that the check of `lost` has read back. */
+  checked?: number | undefined;
 }
 
 const WITHIN_MS = 10_000;
@@ -125,14 +130,8 @@ export const EXPECTATIONS: readonly Kind[] = [
     example: 'new leader within 1s',
     pattern: /^new leader$/,
     label: () => 'A new leader is elected',
-    holds: ({ view, since }) => {
-      const leader = latestClaimant(view);
-      return leader !== null && leader.process.nodeId !== since.leader && termOf(leader) > since.term;
-    },
-    instead: ({ view, since }) =>
-      latestClaimant(view)?.process.nodeId === since.leader
-        ? `n${since.leader} is still the leader`
-        : leaderWords(view),
+    holds: (seen) => newLeaderObstacle(seen) === null,
+    instead: (seen) => newLeaderObstacle(seen) ?? leaderWords(seen.view),
   },
   {
     example: 'a leader within 5s',
@@ -153,8 +152,8 @@ export const EXPECTATIONS: readonly Kind[] = [
     pattern: /^no election$/,
     label: () => 'No election takes place',
     time: { kind: 'for', ms: 3000 },
-    holds: ({ view, since }) => highestTerm(view) <= since.term,
-    instead: ({ view, since }) => `the term rose from ${since.term} to ${highestTerm(view)}`,
+    holds: (seen) => firstElection(seen) === null,
+    instead: (seen) => firstElection(seen) ?? 'no election took place',
   },
   {
     example: 'n2 leads within 2s',

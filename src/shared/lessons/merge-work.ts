@@ -51,8 +51,15 @@ export function compareAnswers(left: StoredAnswer, right: StoredAnswer): number 
 
 /** Returns every solution, oldest first, and then the latest attempt if it is unsolved. */
 function keptAttempts(attempts: readonly StoredAttempt[]): StoredAttempt[] {
-  const textOf = ({ isSolved, moves, at, goalChecksum, goalText }: StoredAttempt): string =>
-    JSON.stringify([isSolved, moves.map(({ line, ok }) => [line, ok]), at, goalChecksum, goalText]);
+  const textOf = ({ isSolved, moves, at, goalChecksum, goalText, evaluation }: StoredAttempt): string =>
+    JSON.stringify([
+      isSolved,
+      moves.map(({ line, ok }) => [line, ok]),
+      at,
+      goalChecksum,
+      goalText,
+      evaluation,
+    ]);
   const distinct = [...new Map(attempts.map((attempt) => [textOf(attempt), attempt])).values()];
   return distinct
     .sort((left, right) => left.at - right.at || compareTexts(textOf(left), textOf(right)))

@@ -1,7 +1,7 @@
 // Places stored work in the current version of its lesson. Placing never changes the work, so undoing an edit restores it.
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import type { GoalResult } from '../../analysis/model/work-summary.ts';
-import { hadEarlierStart } from '../legacy/work-v3.ts';
+import { hadOtherEvaluation } from '../legacy/work-v4.ts';
 import { describeLesson, identityOf } from './describe-lesson.ts';
 import { goalChecksum } from './goal-checksum.ts';
 import type { Lesson } from './lesson.ts';
@@ -164,11 +164,11 @@ function placeGoal(forms: readonly Found[], lesson: Lesson, step: number): Place
       form.work.attempts?.some(({ at, moves }) => at === attempt.at && moves.length === attempt.moves.length),
     );
     const recorded = attempt.goalChecksum;
-    const hadOtherEvaluation = typeof recorded !== 'string' && expect.some(hadEarlierStart);
-    const isSameGoal = !hadOtherEvaluation && (recorded ?? checksum) === checksum;
+    const isCorrected = hadOtherEvaluation(attempt, expect);
+    const isSameGoal = !isCorrected && (recorded ?? checksum) === checksum;
     return {
       ...attempt,
-      hadOtherEvaluation,
+      hadOtherEvaluation: isCorrected,
       goalText: goalTextOf(attempt, sources[0]?.work ?? work),
       isCurrent: isSameGoal && sources.some(({ isCurrent }) => isCurrent),
       isEdited: recorded === undefined ? !sources.some(isUnchanged) : recorded !== checksum,

@@ -9,10 +9,12 @@ export interface Reply {
   text: string;
   /** The pending requests that any command of the step has finished. */
   finished?: readonly FinishedRequest[];
+  /** In a goal, the immediate replies to the moves before the last. */
+  earlier?: readonly Pick<Reply, 'ok' | 'text'>[];
 }
 
 export function repliesIn(reply: Reply | null): readonly Pick<Reply, 'ok' | 'text'>[] {
-  return reply === null ? [] : [reply, ...(reply.finished ?? [])];
+  return reply === null ? [] : [reply, ...(reply.finished ?? []), ...(reply.earlier ?? [])];
 }
 
 export function describeReply({ text, finished = [] }: Reply): string {

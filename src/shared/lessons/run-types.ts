@@ -2,6 +2,7 @@
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ConsoleReceipt } from '../../analysis/model/console-line.ts';
 import type { LessonStall, LessonStop } from '../../analysis/model/lesson-view.ts';
+import type { ElectionState } from './elections.ts';
 import type { ClusterRequests, Observation, WriteReport } from './expectation.ts';
 import type { Question, SavedHistory } from './lesson.ts';
 import type { NodeHistory } from './node-history.ts';
@@ -64,9 +65,10 @@ export interface RunMemory {
 }
 
 /** What the moves since the start of a goal have done. */
-export interface GoalProgress extends Pick<Observation, 'reply' | 'latestRequest' | 'recoveredIds'> {
+export interface GoalProgress
+  extends Pick<Observation, 'reply' | 'latestRequest' | 'recoveredIds' | 'claims'> {
   /** The state before the first move. Undefined if there is no move. */
-  start: Pick<ClusterView, 'nodes'> | undefined;
+  start: ElectionState | undefined;
 }
 
 export type Tell = (event: LessonEvent) => void | Promise<void>;

@@ -2,6 +2,7 @@
 import { DETAIL_PARTS, LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
 import { ruleLine } from '../console/commands/rule.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
+import { countsOnlyLastReply } from '../legacy/lesson-v3.ts';
 import { concealedSteps } from './hidden-steps.ts';
 import type { Challenge, Lesson, Question, Step } from './lesson.ts';
 
@@ -21,7 +22,13 @@ export type Instruction = { step: number } & (
       isSetup?: true;
       history?: Step['history'];
     }
-  | { type: 'challenge'; challenge: Challenge; expect: readonly string[]; expression?: string }
+  | {
+      type: 'challenge';
+      challenge: Challenge;
+      expect: readonly string[];
+      expression?: string;
+      countsOnlyLastReply: boolean;
+    }
   /** These enclose the time in which the window shows only the symptoms of a hidden step. */
   | { type: 'conceal' | 'reveal' }
   /** `pause` shows a result that would otherwise be replaced unseen. */
@@ -57,7 +64,7 @@ export function isReset(line: string): boolean {
   return parsed.ok && (parsed.command?.type === 'sandboxReset' || parsed.command?.type === 'logs');
 }
 
-export function scriptOf({ steps }: Lesson): Script {
+export function scriptOf({ format, steps }: Lesson): Script {
   const script: Instruction[] = [];
   let isQuestionOpen = false;
   let isResultUnseen = false;
@@ -98,7 +105,14 @@ export function scriptOf({ steps }: Lesson): Script {
       add({ step, type: 'act', lines: [line], expect: [], isSetup: true });
     }
     if (challenge !== undefined)
-      add({ step, type: 'challenge', challenge, expect, ...challengeEdit({ steps }, step) });
+      add({
+        step,
+        type: 'challenge',
+        challenge,
+        expect,
+        countsOnlyLastReply: countsOnlyLastReply({ format }),
+        ...challengeEdit({ steps }, step),
+      });
     else if (isActive) add({ step, type: 'act', lines, background, pending, expect, history });
     if (happened !== undefined) add({ step, type: 'happened', text: happened });
     if (introduce && happened !== undefined) add({ step, type: 'introduce', parts: introduce });

@@ -118,11 +118,18 @@ export function fillText(text: string, seen: Observation | null): string {
   const unescaped = text.replace(/\$\$([a-z]{2,})/gi, (written, name: string) =>
     Object.hasOwn(NAMES, name) ? written : `$${name}`,
   );
+  const quoted = seen && text.includes('$lost') ? asOfLastCheck(seen) : seen;
   return replaceNames(unescaped, (name, ordinal) =>
-    seen
-      ? (NAMES[name]?.value(seen, ordinal) ?? '')
+    quoted
+      ? (NAMES[name]?.value(quoted, ordinal) ?? '')
       : `[${name === 'former' ? 'the former leader' : NAMES[name]?.means}]`,
   );
+}
+
+/** Omits the writes since the last read-back, about which `$lost` states nothing. */
+function asOfLastCheck(seen: Observation): Observation {
+  const { writes } = seen;
+  return { ...seen, writes: { ...writes, acknowledged: writes.checked ?? writes.acknowledged } };
 }
 
 /** The same for a command, which takes one node: the first of several that are dead or paused. */

@@ -5,6 +5,9 @@ import { checkMoveCount, choiceSchema, decode, encode, formatMove, savedMoves } 
 /** Work describes every question of a lesson, which can have 100,000 characters. */
 export const WORK_CHARACTERS_MAX = 1_000_000;
 
+/** Increases when a release corrects the evaluation of a condition, so that earlier attempts can be reviewed. */
+export const EVALUATION_VERSION = 1;
+
 /** A Unix time in milliseconds. Within one record, each action is later than those before it. */
 const time = z.number();
 
@@ -25,6 +28,8 @@ const attempt = z.object({
   goalText: z.string().optional(),
   /** See `goalChecksum`. Absent in work before version 4, or null if that shows only that the goal may have differed. */
   goalChecksum: z.string().nullable().optional(),
+  /** The `EVALUATION_VERSION` of the reader's release. Absent up to 0.14.0. */
+  evaluation: z.int().optional(),
 });
 const taskWork = z.object({
   /** The question or the goal, for a report. */

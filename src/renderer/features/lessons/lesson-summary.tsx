@@ -9,11 +9,13 @@ import {
   type GoalResult,
   isOpen,
   SOLUTION_TEXT,
-  seenGoalText,
 } from '../../../analysis/model/work-summary.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
 import { useMode, usePanel } from '../../hooks/panel-context.tsx';
+
+const GOAL_CHANGED =
+  'The lesson or its checks have changed, and your earlier moves do not reach this goal. Solve it again, or leave these moves for your teacher to review.';
 
 export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) {
   const { tape, actions } = usePanel();
@@ -59,7 +61,9 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
             <Prose className={['correct', 'reached', 'recorded'].includes(item.result) ? '' : 'text-warn'}>
               {'ask' in item ? answerText(item) : goalText(item)}
             </Prose>
-            {item.result === 'needsReview' ? <Prose className="lesson-aside">{item.reason}</Prose> : null}
+            {item.result === 'needsReview' ? (
+              <Prose className="lesson-aside">{'ask' in item ? item.reason : GOAL_CHANGED}</Prose>
+            ) : null}
             {'ask' in item ? review(item) : <Attempts attempts={item.attempts} />}
             {canReturn && (isOpen(item) || item.result === 'recorded') ? (
               <Button size="small" onClick={() => void actions.backInLesson({ step: item.step })}>
@@ -77,7 +81,9 @@ function Attempts({ attempts = [] }: { attempts: GoalResult['attempts'] }) {
   return attempts.map(({ goal, moves }, index) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: attempts have no identity, and the list is replaced as a whole.
     <div key={index} className="my-1">
-      <Prose className="lesson-aside">{seenGoalText(goal)}</Prose>
+      <Prose className="lesson-aside">
+        {goal === null ? 'Your earlier moves:' : `Your moves for: ${goal}`}
+      </Prose>
       <pre className="lesson-aside whitespace-pre-wrap wrap-anywhere font-mono" translate="no">
         {moves.join('\n')}
       </pre>

@@ -161,6 +161,25 @@ test.each([
   },
 );
 
+test.each([
+  ['new leader', MISSES[0], 'needsReview'],
+  ['new leader', ['timeout n2', 'settle'], 'reached'],
+  ['n2 leads', MISSES[0], 'notReached'],
+])('an attempt of 0.14.0 at "%s" with %j is graded as %s', async (condition, lines, result) => {
+  const lesson = lessonWith([condition]);
+  const stored = JSON.stringify(revisionsOn(lesson, lines, true), (key, value) =>
+    key === 'evaluation' ? undefined : value,
+  );
+  expect(await grade(lesson, JSON.parse(stored))).toMatchObject({ result });
+});
+
+test('an edited goal reports its change to a reader who has not solved it', async () => {
+  const record = new WorkRecord(EDITS.text);
+  record.absorb(revisionsOn(fileWith(), MISSES[0]));
+  await record.verify(check);
+  expect(record.isGoalChanged(2)).toBe(true);
+});
+
 test('the reader can replace a solution that only an earlier release has accepted', async () => {
   const lesson = lessonWith(['new leader']);
   const record = new WorkRecord(lesson);

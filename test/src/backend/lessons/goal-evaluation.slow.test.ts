@@ -76,12 +76,16 @@ const elect = (node) => [`timeout ${node}`, 'settle'];
 const WRITE = ['at n1 set x 1', 'settle'];
 /** The followers learn the commit index. */
 const HEARTBEAT = ['timeout n1', 'settle'];
-const fileOf = (steps) => JSON.stringify({ title: 'Week', format: LESSON_FORMAT, sandbox: 'paper', steps });
+const fileOf = (steps, format = LESSON_FORMAT) =>
+  JSON.stringify({ title: 'Week', format, sandbox: 'paper', steps });
 
 /** Each goal starts with n1 as the leader. `term` is its term. */
 const goalsIn = (term) => [
   { solution: elect('n2'), expect: ['new leader', 'a leader', 'n2 leads', '$former follows'] },
-  { solution: elect('n2'), expect: [`n2 has term ${term + 1}`, 'n3 voted for n2', 'n2 leads'] },
+  {
+    solution: elect('n2'),
+    expect: [`n2 has term ${term + 1}`, 'n3 voted for n2', 'n2 leads', 'term rises by 1', 'no alarm'],
+  },
   { solution: ['kill n1'], expect: ['no leader', '$dead is dead'] },
   {
     solution: [...WRITE, ...HEARTBEAT],
@@ -117,6 +121,10 @@ test('the generated goals have every kind of condition that can hold while time 
     'over 200 writes per second',
     'over 3 times the throughput',
     'takes at least 200ms',
+    'fsync over 100ms on 1 node',
+    'lag over 200ms on 1 node',
+    'write latency over 100ms',
+    'drops in 1 direction',
     'alice receives OK within 5s',
     'alice fails within 5s',
     'alice waits for 1s',
@@ -141,6 +149,23 @@ async function atGoal(goal, setup = elect('n1')) {
   return student;
 }
 
+test.each([
+  [3, null],
+  [4, 'reader'],
+])('in format %i, a refusal before the last move leaves the goal solved by %s', async (format, solvedBy) => {
+  const goal = { goal: 'Do it.', solution: 'settle', expect: ['n2 leads', 'refused'] };
+  const student = await open(fileOf([{ do: elect('n1') }, goal], format));
+  await student.continueToGoal();
+  const moves = ['timeout n2', 'deliver n2 n1', 'at n1 set x new', 'settle'];
+  expect((await student.play(moves)).solvedBy).toBe(solvedBy);
+  expect(await student.grades()).toEqual([solvedBy ? 'reached' : 'notReached']);
+});
+
+test('an election that was undone does not count', async () => {
+  const student = await atGoal({ expect: ['no election', 'n1 stores x = 1'] });
+  expect((await student.play(['timeout n2', 'undo', ...WRITE])).solvedBy).toBe('reader');
+});
+
 test('an election in the previous step is not a new leader', async () => {
   const student = await atGoal({ expect: 'new leader' });
   expect((await student.play(WRITE)).checks).toMatchObject([{ instead: 'n1 is still the leader' }]);
@@ -159,7 +184,7 @@ test('an unmet condition describes the latest key command, or the variable witho
   expect(await insteadAfter([])).toBe('no key command has been sent');
   expect(await insteadAfter([...WRITE, 'at n1 get x'])).toBe('at n1 get x has no reply yet');
   expect(await insteadAfter(['settle', 'timeout n1', 'settle'])).toBe('at n1 get x returned "1"');
-  expect(await insteadAfter(['at n2 get x', 'kill n3'])).toMatch(/^before the last move, at n2 get x failed/);
+  expect(await insteadAfter(['at n2 get x', 'kill n3'])).toMatch(/^at n2 get x failed/);
   expect((await student.prompt()).checks[1]).toMatchObject({
     text: 'the former leader is dead',
     instead: 'there is no former leader yet',

@@ -153,7 +153,7 @@ it('says what was seen instead, and ends there', async () => {
   expect(held).toBe(false);
   expect(outcomes).toMatchObject([
     { held: false, afterMs: 100, instead: 'there is no leader' },
-    { held: false, afterMs: 300, instead: 'the term rose from 1 to 2' },
+    { held: false, afterMs: 300, instead: 'n2 became the leader in term 2' },
   ]);
   expect(lines).toEqual(['kill leader']);
 });
@@ -214,7 +214,7 @@ it('what nobody could tell has not held', async () => {
 
 it('that nothing happens within a while is judged all the while', async () => {
   const { outcomes } = await take('  - do: kill leader\n    expect: no election within 1s');
-  expect(outcomes).toMatchObject([{ held: false, instead: 'the term rose from 1 to 2' }]);
+  expect(outcomes).toMatchObject([{ held: false, instead: 'n2 became the leader in term 2' }]);
 });
 
 it('writes that go on for a while never stop in it', async () => {
