@@ -20,6 +20,33 @@ const APPLICATION_PATH = [
   'three-regions',
 ];
 
+const FAILURES = [
+  'leader-dies',
+  'minority-cut-off',
+  'two-sides',
+  'slow-follower',
+  'disk-full',
+  'disk-hangs',
+  'flipped-bit',
+  'one-more-node',
+  'power-cut',
+  'rolling-restart',
+  'two-slow-disks',
+  'tour',
+];
+
+/** A drill is named after its complaint, because links and the CLI show the name. */
+const DRILLS = [
+  'drill-growing-lag',
+  'drill-timeouts',
+  'drill-steady-lag',
+  'drill-no-leader-warning',
+  'drill-slow-writes',
+  'drill-restart-warning',
+  'drill-flapping-alert',
+  'drill-outage',
+];
+
 /** The sections in their order. A teacher's lessons follow by name, in the section `added`. */
 const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
   { id: 'introduction', title: 'Introduction', names: ['why-raft'] },
@@ -68,21 +95,9 @@ const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
   {
     id: 'failures',
     title: 'Failures on real nodes',
-    names: [
-      'leader-dies',
-      'minority-cut-off',
-      'two-sides',
-      'slow-follower',
-      'disk-full',
-      'disk-hangs',
-      'flipped-bit',
-      'one-more-node',
-      'power-cut',
-      'rolling-restart',
-      'two-slow-disks',
-      'tour',
-    ],
+    names: FAILURES,
   },
+  { id: 'drills', title: 'Drills', names: DRILLS },
 ];
 const BUILT_IN = SECTIONS.flatMap(({ names }) => names);
 
@@ -100,14 +115,13 @@ const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'stale-read': 'read-confirmation',
   snapshot: null,
   'pre-vote': null,
-  'leader-dies': null,
   'write-ahead-log': null,
   'fsync-cost': null,
   'group-commit': null,
   'torn-bulk-write': null,
   compaction: null,
   recovery: null,
-  ...Object.fromEntries(APPLICATION_PATH.map((name) => [name, null])),
+  ...Object.fromEntries([...APPLICATION_PATH, ...FAILURES, ...DRILLS].map((name) => [name, null])),
 };
 
 export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'follows'> {
@@ -118,7 +132,7 @@ export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'fol
 export function lessonGroup(name: string): LessonBrief['group'] {
   const { id } = lessonSection(name);
   if (id === 'applications') return 'applications';
-  return id === 'failures' || id === 'added' ? 'operate' : 'learn';
+  return id === 'failures' || id === 'drills' || id === 'added' ? 'operate' : 'learn';
 }
 
 export function lessonSection(name: string): LessonSection {

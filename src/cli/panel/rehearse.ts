@@ -11,6 +11,7 @@ import { counted } from '../../analysis/model/counted.ts';
 import { tallyWords } from '../../analysis/model/lesson-text.ts';
 import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
+import { lessonSection } from '../../backend/lessons/lesson-catalog.ts';
 import { lessonGroup, lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
 import { readText } from '../../backend/read-lines.ts';
@@ -38,7 +39,7 @@ const AROUND_MS = 500;
 const GROUP_TITLES = {
   learn: 'Learn Raft',
   applications: 'Write applications',
-  operate: 'Operate a cluster',
+  operate: 'Operations',
 };
 
 export interface RehearseFlags {
@@ -144,13 +145,15 @@ async function list(flags: RehearseFlags): Promise<void> {
   for (const name of names) {
     const { title, about } = await load(name, flags);
     const group = lessonGroup(name);
+    const section = lessonSection(name);
+    const groupTitle = section.id === 'added' ? section.title : GROUP_TITLES[group];
     if (flags.json) printJson({ name, title, about, group });
     else {
-      if (group !== previous) printLine(`${previous === null ? '' : '\n'}${GROUP_TITLES[group]}`);
+      if (groupTitle !== previous) printLine(`${previous === null ? '' : '\n'}${groupTitle}`);
       const heading = /[.?!]$/.test(title) ? title : `${title}.`;
       printLine(`  ${pc.bold(name.padEnd(width))} ${heading} ${pc.dim(about)}`);
     }
-    previous = group;
+    previous = groupTitle;
   }
 }
 

@@ -1,11 +1,17 @@
 // The paths through the course. Each has its own numbering and its own next lesson.
 import type { LessonBrief } from '../../../shared/contract.ts';
 
-export const PATH_TITLES = { raft: 'Raft', storage: 'Storage', applications: 'Applications' } as const;
+export const PATH_TITLES = {
+  raft: 'Raft',
+  storage: 'Storage',
+  applications: 'Applications',
+  operations: 'Operations',
+} as const;
 
 export type CoursePath = keyof typeof PATH_TITLES;
 
 export function pathOf({ section: { id } }: LessonBrief): CoursePath {
+  if (id === 'failures' || id === 'drills') return 'operations';
   return id === 'storage' || id === 'applications' ? id : 'raft';
 }
 

@@ -26,8 +26,8 @@ export function ReplayCause({ at }: { at: number }) {
     tape.play(1);
   };
   return (
-    <Button size="small" className="mt-2 w-fit" onClick={() => void replay()}>
-      <History size={13} /> Replay the cause
+    <Button title="Replay the incident from just before its cause" onClick={() => void replay()}>
+      <History size={14} /> Replay
     </Button>
   );
 }

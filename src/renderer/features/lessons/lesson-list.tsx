@@ -33,8 +33,8 @@ function CourseDialog() {
     <Modal onClose={close} className="lesson-list" translate="yes">
       <ModalHeading title="Lessons">
         The course follows the extended Raft paper, by Ongaro and Ousterhout, in a simulated sandbox. Storage,
-        applications and failures run mostly on {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a
-        temporary cluster.
+        Applications and Operations run mostly on {isPage ? 'simulated nodes in real time' : 'real nodes'}, in
+        a temporary cluster.
       </ModalHeading>
       <Lessons close={close} />
     </Modal>

@@ -6,7 +6,7 @@ import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
 import { useActions, useMode, useView } from '../../hooks/panel-context.tsx';
 import { comparedStates } from '../../model/text/sandbox-rules.ts';
-import { HiddenCommands, ReplayCause } from './hidden-cause.tsx';
+import { HiddenCommands } from './hidden-cause.tsx';
 import { Challenge } from './lesson-challenge.tsx';
 import { Comparison } from './lesson-comparison.tsx';
 import { Ending } from './lesson-ending.tsx';
@@ -123,7 +123,7 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
         </Part>
       );
     case 'answer':
-      return <Answer prompt={prompt} causeAt={lesson.causeAt} />;
+      return <Answer prompt={prompt} />;
     case 'comparison':
       return <Comparison prompt={prompt} />;
     case 'end':
@@ -133,12 +133,7 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
   }
 }
 
-interface AnswerProps {
-  prompt: Extract<LessonPrompt, { kind: 'answer' }>;
-  causeAt: LessonView['causeAt'];
-}
-
-function Answer({ prompt, causeAt }: AnswerProps) {
+function Answer({ prompt }: { prompt: Extract<LessonPrompt, { kind: 'answer' }> }) {
   const { ask, options, chosen, correct, because } = prompt;
   const isCorrect = isCorrectChoice(chosen, correct);
   const label = chosen === null ? 'The answer' : isCorrect ? 'Correct' : 'Not quite';
@@ -154,7 +149,6 @@ function Answer({ prompt, causeAt }: AnswerProps) {
         {isCorrect ? null : <small>The answer is</small>} {choiceText(correct, options)}
       </Prose>
       <Prose>{because}</Prose>
-      {causeAt === undefined ? null : <ReplayCause at={causeAt} />}
     </Part>
   );
 }

@@ -1,7 +1,12 @@
 // @vitest-environment node
 // Rates from counters: real ones, of one process only, and silence when nothing moves.
 import { expect, test } from 'vitest';
-import { type LaneTraffic, laneTraffic } from '../../../../../src/renderer/model/cluster/traffic.ts';
+import {
+  dropsOf,
+  type LaneTraffic,
+  laneTraffic,
+  SILENT,
+} from '../../../../../src/renderer/model/cluster/traffic.ts';
 import { linkOf, START, statusOf } from '../../sample-view.ts';
 
 const said = (uptimeMs: number, entriesSent: number, extra: { pid?: number; heartbeats?: number } = {}) =>
@@ -48,4 +53,16 @@ test('a new process counts from zero: no rate is made of two processes', () => {
 test('heartbeats are counted apart from entries', () => {
   const rates = laneTraffic(new Map(), said(START, 0), said(START + 100, 0, { heartbeats: 2 }));
   expect(rates.get(2)).toMatchObject({ entriesPerSecond: 0, heartbeatsPerSecond: 20 });
+});
+
+test('a drop counts in the direction of its message, until a second passes without one', () => {
+  const at = (uptimeMs: number, counts: Parameters<typeof linkOf>[1]) =>
+    statusOf(1, { uptimeMs, links: [linkOf(2, counts)] });
+  const counts = { sent: { Heartbeat: 75 }, dropped: 35, droppedInbound: 10 };
+  const rates = laneTraffic(new Map(), at(0, {}), at(1000, counts));
+  const lane = rates.get(2) ?? SILENT;
+  expect(dropsOf(lane, SILENT)).toEqual({ perSecond: 25, share: 0.25 });
+  expect(dropsOf({ ...SILENT, messagesPerSecond: 20 }, lane)).toEqual({ perSecond: 10, share: 0.5 });
+  const later = laneTraffic(rates, at(1000, counts), at(2000, counts)).get(2) ?? SILENT;
+  expect(dropsOf(later, later)).toEqual({ perSecond: 0, share: 0 });
 });
