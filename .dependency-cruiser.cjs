@@ -14,7 +14,7 @@ const REPLICA = [
 ];
 /** The pure code that interprets what nodes report. */
 const ANALYSIS = ['src/analysis', 'src/checkers', 'src/playback'];
-const PURE = [...REPLICA, ...ANALYSIS, 'src/sandbox/memory'];
+const PURE = [...REPLICA, 'engine/faults', ...ANALYSIS, 'src/sandbox/memory'];
 /** These files, and everything that they import, also run in a browser. */
 const PORTABLE = ['src/sandbox/memory/memory-host.ts', 'src/backend/memory-backend.ts', 'src/worker/main.ts'];
 /** The test tools that follow the rules of the source. */
@@ -51,9 +51,10 @@ const AREAS = {
   'engine/storage': { uses: ['engine/protocol', 'engine/raft', 'engine/platform', 'engine/kv'] },
   'engine/server': { uses: ['engine/protocol', 'engine/raft', 'engine/platform', 'engine/kv'] },
   'engine/replica': { uses: REPLICA },
+  'engine/faults': { uses: REPLICA },
   'engine/client': { uses: ['engine/protocol'], node: true },
   'engine/node': {
-    uses: [...REPLICA, 'engine/client/dns-lookup.ts', 'engine/client/tls'],
+    uses: [...REPLICA, 'engine/faults', 'engine/client/dns-lookup.ts', 'engine/client/tls'],
     packages: ['prom-client', 'zod'],
     node: true,
   },
@@ -62,7 +63,7 @@ const AREAS = {
   'src/drawings': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
   'src/playback': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
   'src/sandbox': { uses: REPLICA, packages: ['acorn', 'tinyqueue'] },
-  'src/sandbox/memory': { uses: REPLICA, packages: ['tinyqueue'] },
+  'src/sandbox/memory': { uses: [...REPLICA, 'engine/faults'], packages: ['tinyqueue'] },
   'src/cluster': {
     uses: [...CLUSTER, 'src/sandbox', 'src/shared/usage-error.ts'],
     packages: ['get-port', 'lru-cache', 'zod'],
@@ -117,7 +118,7 @@ const AREAS = {
     node: true,
   },
   'src/testing': {
-    uses: ['src/backend', 'src/shared', ...APPLICATION],
+    uses: ['src/backend', 'src/shared', ...APPLICATION, 'engine/faults/sweep'],
     types: ['engine/raft'],
     packages: ['@playwright/test'],
     node: true,

@@ -28,6 +28,9 @@ export interface Change extends StoredValue {
   expired: boolean;
 }
 
+/** The keys that an entry has written, deleted or given another TTL. Keys that expired are not among them. */
+export type ChangedKeys = readonly ByteString[] | 'all';
+
 export interface ChangeFilter {
   key: Uint8Array;
   isPrefix: boolean;
@@ -149,6 +152,22 @@ export class ChangeHistory implements ChangeListener {
       else high = middle;
     }
     return low;
+  }
+
+  /** Returns the keys of a revision's changes that are kept, in their order. It copies no value. */
+  keysChangedBy(revision: number): ChangedKeys {
+    const keys: ByteString[] = [];
+    const fields = this.#fields;
+    for (let position = this.positionOf(revision) ?? this.#end; position < this.#end; position++) {
+      const page = this.#pageOf(position);
+      const offset = page.offsets[position - page.first] as number;
+      readRecord(page.bytes, offset + 1, fields);
+      if (fields.revision !== revision) break;
+      const type = page.bytes[offset];
+      if (type === Type.flush) return 'all';
+      if (type !== Type.expire) keys.push(readByteString(page.bytes, fields.keyStart, fields.keyEnd));
+    }
+    return keys;
   }
 
   /** Of a change that is kept. */

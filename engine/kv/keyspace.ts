@@ -24,7 +24,7 @@ import {
   readPlainWrite,
 } from '../protocol/operations/command-codec.ts';
 import { SESSION_REPLIES_MAX, sessionName } from '../protocol/operations/session-name.ts';
-import { ChangeHistory } from './change-history.ts';
+import { type ChangedKeys, ChangeHistory } from './change-history.ts';
 import { ClientTable } from './client-table.ts';
 import { CommandChecksums } from './command-checksums.ts';
 import type { KeyspaceState, KeyspaceView } from './keyspace-state.ts';
@@ -236,6 +236,11 @@ export class Keyspace {
   /** Of the last change of the key; 0 when there is no such key. */
   revisionOf(key: ByteString): number {
     return this.#store.factsOf(key)?.revision ?? 0;
+  }
+
+  /** Returns the keys that an entry has changed. Call it before the history is trimmed. */
+  keysChangedBy(index: number): ChangedKeys {
+    return this.history?.keysChangedBy(index) ?? [];
   }
 
   /** Returns whether a condition of a transaction would hold now. */

@@ -1,14 +1,14 @@
 // The program of a node's process. It runs a node with the given settings, and carries out the messages of its parent process.
 // With one of TASK_FLAGS, it runs that task on data directories and exits.
-import { ExitCode } from '../protocol/control/control.ts';
+import { installFaults } from '../faults/install-faults.ts';
+import { ExitCode, type NodeMessage } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { secretsOf } from '../protocol/control/secrets.ts';
 import { SPARE_FLAG } from '../protocol/control/spare.ts';
 import { ParentProtocol } from '../replica/runtime/parent-protocol.ts';
 import type { NodeHost } from '../replica/runtime/running-node.ts';
 import { type ControlChannel, openControlChannel } from './control/control-channel.ts';
-import { FILE_TRIGGER_TOKENS } from './control/kill-token.ts';
-import { fail, PROCESS_KILL_POINTS, readConfig, say, serveNode } from './control/serve-parent.ts';
+import { fail, PROCESS_FAULT_HOST, readConfig, say, serveNode } from './control/serve-parent.ts';
 import { runSpare } from './control/spare-process.ts';
 import { type RunningNode, startNode, WHOLE_PROCESS } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
@@ -67,16 +67,16 @@ async function serve(channel: ControlChannel | null, scope?: NodeScope): Promise
   const config = { ...(await configFrom(settings)), ...secretsOf(process.env) };
   installHostCodecs(config);
   const parts = scope ?? WHOLE_PROCESS;
-  const protocol = new ParentProtocol((message) => {
+  const send = (message: NodeMessage): void => {
     if (!scope?.isClosed) channel?.send(message);
-  }, parts.foregroundTimers);
+  };
+  const protocol = new ParentProtocol(send, parts.foregroundTimers);
+  const faults = { host: PROCESS_FAULT_HOST, send, reportsRequests: config.reportRequests === true };
   const host: NodeHost = {
     ...protocol.callbacks(isStepping && channel !== null),
     syncsEachEntry: syncsEachEntry && channel !== null,
     fatal: fail,
-    killPoints: PROCESS_KILL_POINTS,
-    triggerTokens: channel === null ? undefined : FILE_TRIGGER_TOKENS,
-    reportsRequests: config.reportRequests === true && channel !== null,
+    extend: channel === null ? undefined : (node) => installFaults(node, faults),
     log: {
       info: (fields, message) => say('info', fields, message),
       warn: (fields, message) => say('warn', fields, message),

@@ -10,7 +10,6 @@ import type { LoadTimes } from '../protocol/control/recovery-report.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClockNote } from '../server/requests/cluster-time.ts';
-import type { RequestInterceptor } from '../server/requests/request-interceptor.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
 import type { LogStore, Recovered } from '../storage/types.ts';
 import type { TurnLimits } from './driver/host-loop.ts';
@@ -50,10 +49,6 @@ export interface ReplicaParts {
   /** See ClientPortOptions. */
   serveHttp(stream: ByteStream): void;
   events(events: readonly NodeEvent[]): void;
-  /** See NodeHost. */
-  reportsRequests?: boolean | undefined;
-  /** See ClientPortOptions. */
-  interceptor?: RequestInterceptor | undefined;
   /** Called when the node stops being idle. */
   onActive?(): void;
   /** Loses what is not synced, and ends the process. */

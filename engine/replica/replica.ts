@@ -17,7 +17,6 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../server/requests/cli
 import { ClientPort } from '../server/requests/client-port.ts';
 import { ClusterTime } from '../server/requests/cluster-time.ts';
 import { RequestQueue } from '../server/requests/request-queue.ts';
-import { RequestReporter } from '../server/requests/request-reporter.ts';
 import { Alarms } from './driver/alarms.ts';
 import { readEntries } from './driver/entry-reader.ts';
 import { EntryTimes } from './driver/entry-times.ts';
@@ -196,6 +195,17 @@ export class Replica {
     this.#events.record(event);
   }
 
+  /** Records an event, and delivers it immediately. */
+  recordNow(event: NodeEvent['event']): void {
+    this.#events.record(event);
+    this.#events.flush();
+  }
+
+  /** Returns the wall-clock time at which this node learned of an entry's commit, if it is known. */
+  commitTimeOf(index: number): number | undefined {
+    return this.#entryTimes.commitTimeOf(index);
+  }
+
   #createEvents(): EventRecorder {
     const { config, clock } = this.#parts;
     const deliver = (events: readonly NodeEvent[]): void => {
@@ -241,17 +251,9 @@ export class Replica {
   }
 
   #createClients(): ClientPort {
-    const { config, clock, log, serveHttp, reportsRequests, interceptor } = this.#parts;
-    const report = (event: NodeEvent['event']): void => {
-      this.#events.record(event);
-      this.#events.flush();
-    };
+    const { config, clock, log, serveHttp } = this.#parts;
     return new ClientPort({
       ...{ clock, log, serveHttp, limits: config.limits },
-      interceptor,
-      reporter: reportsRequests
-        ? new RequestReporter(clock, report, (index) => this.#entryTimes.commitTimeOf(index))
-        : undefined,
       serve: (connection, protocol) =>
         protocol === 'resp'
           ? this.#resp.connect(connection)
@@ -409,8 +411,7 @@ export class Replica {
     while (raft.role === 'leader' && clock.now() <= deadline) await wait(clock, POLL_MS);
   }
 
-  /** The parts of the loop that a kill point uses. */
-  get loop(): Pick<HostLoop, 'inspector' | 'holdMessages'> {
+  get loop(): Pick<HostLoop, 'hook' | 'send'> {
     return this.#loop;
   }
 

@@ -1,5 +1,5 @@
 // The arguments and results of `everyKillPoint`. Only types, which are part of the published package.
-import type { SweepPoint as ControlSweepPoint } from '../../engine/protocol/control/sweep.ts';
+import type { SweepPoint as ControlSweepPoint, SweepTarget } from '../../engine/protocol/control/sweep.ts';
 import type { KillOptions, TestCluster, TestClusterOptions } from './test-cluster.ts';
 
 /** Runs the program under test on a new cluster, and throws if its result is wrong. */
@@ -8,16 +8,8 @@ export type KillPointBody = (cluster: TestCluster) => unknown;
 /** A kill point, a lost request or reply, or a request that is executed after a later write of its key. */
 export type SweepPoint = ControlSweepPoint;
 
-/** Identifies a run with a fault. */
-export interface OnlyRun {
-  point: SweepPoint;
-  /** The client's name, or '' for the connections without one. If absent, `nth` counts log entries, as for `killAt`. */
-  client?: string | undefined;
-  /** The number of the write among the client's selected writes. */
-  nth: number;
-  /** Makes a fault after the execution strike the write's first attempt, even if that changes no key. */
-  attempt?: 'first' | undefined;
-}
+/** Identifies a run with a fault. The error of a failed run prints this value. */
+export type OnlyRun = SweepTarget;
 
 /** `key` and `prefix` select the writes that name such a key. */
 export interface KillPointOptions extends Omit<KillOptions, 'nth'> {
@@ -51,6 +43,8 @@ export interface RunnerOptions {
 export interface RunnerControls {
   /** Returns the body's time limit, or 0 for none. It replaces `runTimeoutMs`. */
   limitMs(): number;
+  /** Returns whether the body's time limit is suspended, as in a debugger. */
+  isPaused(): boolean;
   /** If the test is skipped, the sweep ends and rethrows the body's error unchanged. */
   isSkipped(): boolean;
 }
@@ -59,19 +53,35 @@ export interface RunnerControls {
 export interface SweepRun extends OnlyRun {
   /** The struck command, with long keys and values abridged. */
   text: string;
-  /** Of a late request: the write after which it was executed, or null if none followed and it was never executed. */
-  overtakenBy?: string | null;
+  /** Of a late request: the write after which it was executed. */
+  overtakenBy?: string;
+}
+
+/** A run whose fault did not strike, or that was not made. */
+export interface MissedRun extends OnlyRun {
+  /** The write in a run without a fault, with long keys and values abridged. */
+  text: string;
+  reason: string;
+}
+
+/** A write that was not struck, because the nodes rejected it without a fault. */
+export interface RejectedWrite {
+  shape: string;
+  client: string;
+  nth: number;
+  text: string;
 }
 
 export interface KillPointSummary {
   /** The number of runs in which the fault struck its write and the body passed. */
   passed: number;
-  /** The number of runs that `runsMax` left out. */
+  /** The number of missed runs. */
   skipped: number;
   /** The runs that passed. */
   runs: SweepRun[];
-  /** The writes that were not struck, because the nodes rejected them without a fault. Absent if there are none. */
-  rejected?: { client: string; nth: number; text: string }[];
+  missed: MissedRun[];
+  /** Absent if there are none. */
+  rejected?: RejectedWrite[];
 }
 
 /** A file that explains a failure, or the reason why it is missing. */

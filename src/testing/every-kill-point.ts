@@ -1,106 +1,39 @@
-// Runs a test's body twice to plan its writes, and then once for each write and each point.
-import { KILL_POINTS } from '../../engine/protocol/control/kill-point.ts';
-import { isAfterExecution, type SweepPoint } from '../../engine/protocol/control/sweep.ts';
-import { seenWritesText } from '../backend/cluster/kill-point-text.ts';
-import type {
-  KillPointBody,
-  KillPointError,
-  KillPointSummary,
-  OnlyRun,
-  SweepRun,
-} from './every-kill-point-types.ts';
-import { runWithFault, runWithoutFault } from './kill-point-run.ts';
+// Runs a test's body twice without a fault, and then once for each write and each point.
+import { Attempts } from '../../engine/faults/sweep/attempts.ts';
+import type { KillPointBody, KillPointError, KillPointSummary } from './every-kill-point-types.ts';
+import { runBody } from './kill-point-run.ts';
+import { type MakeRun, Sweep } from './sweep.ts';
 import { checkSweepArguments, type SweepOptions } from './sweep-options.ts';
-import { type PlannedWrite, planWrites } from './sweep-plan.ts';
-import { runTitle } from './sweep-text.ts';
-
-/** Without `runsMax`, more runs are an error, so that a test neither skips writes nor runs for hours by default. */
-const RUNS_MAX_DEFAULT = 100;
-/** A run is repeated if its fault strikes another write, or none. */
-const TRIES_MAX = 3;
-
-interface PlannedRun {
-  only: OnlyRun;
-  /** Absent if the user has chosen the run. */
-  write?: PlannedWrite;
-}
-
-interface Plan {
-  all: PlannedRun[];
-  rejected: NonNullable<KillPointSummary['rejected']>;
-}
+import { missedText } from './sweep-text.ts';
 
 export async function runEveryKillPoint(
   body: KillPointBody,
   options: SweepOptions,
 ): Promise<KillPointSummary> {
   checkSweepArguments(body, options);
-  const { only, runsMax = Infinity, bail = true } = options;
-  const { all, rejected } = only ? { all: [{ only }], rejected: [] } : await planRuns(body, options);
-  const planned = all.slice(0, runsMax);
-  const runs: SweepRun[] = [];
+  const { bail = true } = options;
   const failures: KillPointError[] = [];
-  for (const run of planned) {
+  const makeRun: MakeRun = async (request) => {
+    let attempts = new Attempts();
+    const run = async (): Promise<void> => {
+      const observed = await runBody(body, request, options);
+      attempts = observed.attempts;
+      if (observed.error !== null) throw observed.error;
+    };
     try {
-      runs.push(await tryRun(body, run, options));
+      await inStep(request.title, run, options);
+      return { attempts, hasFailed: false };
     } catch (error) {
-      if (bail || !isRunFailure(error)) throw error;
+      if (bail || request.target === null || !isRunFailure(error)) throw error;
       failures.push(error);
+      return { attempts, hasFailed: true };
     }
-  }
-  if (failures.length > 0) throw joinFailures(failures, planned.length);
-  return {
-    passed: runs.length,
-    skipped: all.length - planned.length,
-    runs,
-    ...(rejected.length > 0 && { rejected }),
   };
-}
-
-/** Throws if the runs without a fault have no write, or too many. */
-async function planRuns(body: KillPointBody, options: SweepOptions): Promise<Plan> {
-  const { points = KILL_POINTS, runsMax } = options;
-  const first = await inStep('Run without a fault', () => runWithoutFault(body, options), options);
-  const second = await inStep('Run without a fault again', () => runWithoutFault(body, options), options);
-  const sent = planWrites(first.attempts, second.attempts);
-  const writes = sent.filter(({ isRejected }) => !isRejected);
-  const rejected = sent
-    .filter(({ isRejected }) => isRejected)
-    .map(({ client, nth, text }) => ({ client, nth, text }));
-  const count = writes.length * points.length;
-  if (count === 0) {
-    throw new Error(
-      `The body made no matching write, so nothing was tested. Connect the program to the cluster that the body receives, and check "key" and "prefix". Writes of run() and of "setup" do not count.${seenWritesText(first.seen)}`,
-    );
-  }
-  if (runsMax === undefined && count > RUNS_MAX_DEFAULT) {
-    throw new Error(
-      `The body's ${writes.length} writes need ${count} runs, and the limit is ${RUNS_MAX_DEFAULT}. Select fewer with "prefix" or "setup", or set "runsMax".${seenWritesText(first.seen)}`,
-    );
-  }
-  const all = writes.flatMap((write) =>
-    points.map((point: SweepPoint) => ({ only: { point, client: write.client, nth: write.nth }, write })),
-  );
-  return { all, rejected };
-}
-
-async function tryRun(
-  body: KillPointBody,
-  { only, write }: PlannedRun,
-  options: SweepOptions,
-): Promise<SweepRun> {
-  const triesMax = only.client === undefined ? 1 : TRIES_MAX;
-  for (let tries = 1; ; tries++) {
-    const isLastTry = tries === triesMax;
-    // A write that changed a key in only one run of the plan may not do so again.
-    const awaitsChange = isLastTry
-      ? !write?.changes.includes(false)
-      : write?.changes.includes(true) !== false;
-    const run: OnlyRun = awaitsChange || !isAfterExecution(only.point) ? only : { ...only, attempt: 'first' };
-    const title = `${runTitle(run)}${tries > 1 ? ` (try ${tries})` : ''}`;
-    const struck = await inStep(title, () => runWithFault(body, { run, write, isLastTry }, options), options);
-    if (struck !== null) return struck;
-  }
+  const sweep = new Sweep(makeRun, options);
+  const summary = await sweep.run();
+  if (failures.length > 0) throw joinFailures(failures, sweep.runCount);
+  if (summary.missed.length > 0) console.warn(missedText(summary.missed));
+  return summary;
 }
 
 function isRunFailure(error: unknown): error is KillPointError {

@@ -1,5 +1,5 @@
 // Checks the arguments of `everyKillPoint` before its first run.
-import { SWEEP_POINTS } from '../../engine/protocol/control/sweep.ts';
+import { isAfterExecution, SWEEP_POINTS } from '../../engine/protocol/control/sweep.ts';
 import type { KillPointBody, KillPointOptions, OnlyRun, RunnerOptions } from './every-kill-point-types.ts';
 import { killRequestOf, requireOptions, requirePositive, shown } from './kill-options.ts';
 
@@ -30,7 +30,7 @@ export function checkSweepArguments(body: KillPointBody, options: SweepOptions):
   if (points !== undefined) checkPoints(points);
   if (setup !== undefined && typeof setup !== 'function') fail('setup', 'a function', setup);
   if (bail !== undefined && typeof bail !== 'boolean') fail('bail', 'true or false', bail);
-  if (!Array.isArray(allowUnsupported) || allowUnsupported.some((name) => typeof name !== 'string'))
+  if (!isTextList(allowUnsupported))
     fail('allowUnsupported', "a list of command names, such as ['eval']", allowUnsupported);
   if (only !== undefined) checkOnly(only);
   requirePositive('runsMax', runsMax);
@@ -49,14 +49,29 @@ function checkPoint(point: unknown): void {
 }
 
 function checkOnly(only: OnlyRun): void {
-  requireOptions(only, '"only"', ['point', 'client', 'nth', 'attempt']);
-  const { point, client, nth, attempt } = only;
+  if (typeof only === 'object' && only !== null && !('shape' in only)) {
+    throw new RangeError(
+      `"only" needs the write's shape, as in { point: 'after-commit', shape: 'incr sold', nth: 1 }. Run the sweep without "only", and copy the value that its error prints.`,
+    );
+  }
+  requireOptions(only, '"only"', ['point', 'shape', 'client', 'unchanged', 'nth', 'place', 'keys', 'names']);
+  const { point, shape, client, unchanged, nth, place, keys = [], names = [] } = only;
   checkPoint(point);
   requirePositive('only.nth', nth ?? null);
-  if (attempt !== undefined && attempt !== 'first') fail('only.attempt', '"first"', attempt);
-  const needsClient = attempt !== undefined || (point !== 'before-replication' && point !== 'after-commit');
-  if (client === undefined ? needsClient : typeof client !== 'string')
+  requirePositive('only.place', place);
+  if (typeof shape !== 'string') fail('only.shape', "a text such as 'incr sold'", shape);
+  if (client !== undefined && typeof client !== 'string')
     fail('only.client', "the client's name, or '' for the connections without a name", client);
+  if (unchanged !== undefined && (unchanged !== true || !isAfterExecution(point)))
+    fail('only.unchanged', "absent, or true at 'after-commit' and 'lose-reply'", unchanged);
+  if (place !== undefined && point !== 'late-request')
+    fail('only.place', "absent except at 'late-request'", place);
+  if (!isTextList(keys)) fail('only.keys', 'a list of keys', keys);
+  if (!isTextList(names)) fail('only.names', "a list of clients' names", names);
+}
+
+function isTextList(value: unknown): boolean {
+  return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
 function fail(name: string, wanted: string, value: unknown): never {

@@ -1,64 +1,87 @@
-// Derives the writes that a sweep must strike from its two runs without a fault.
-import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
-import { type Attempt, hasChanged } from '../../engine/protocol/control/sweep.ts';
+// The runs that a sweep still has to make. The targets are the writes of its first two runs, and their identities are
+// derived again after each further run without a fault.
+import type { Attempt, Attempts } from '../../engine/faults/sweep/attempts.ts';
+import type { SweepPoint, SweepTarget } from '../../engine/protocol/control/sweep.ts';
+import type { RejectedWrite } from './every-kill-point-types.ts';
+import { Identities, targetId } from './sweep-identities.ts';
 
-export interface PlannedWrite {
-  client: string;
-  nth: number;
-  /** The first attempt, abridged. */
+export interface PlannedRun {
+  target: SweepTarget;
+  /** The write in one of the first two runs, abridged. */
   text: string;
-  /** Whether one of its attempts changed a key, in each run that had the write. */
-  changes: boolean[];
-  /** Whether the nodes rejected every attempt before proposing it, so that it has no entry to strike. */
-  isRejected: boolean;
-  /** Returns whether an attempt has the same command, and the same of the keys that both runs wrote. */
-  matches(attempt: Attempt): boolean;
 }
 
-/** Returns the writes of the first run, and then those that only the second has. */
-export function planWrites(first: readonly Attempt[], second: readonly Attempt[]): PlannedWrite[] {
-  // Any other key is new in each run, as one with a random ID is.
-  const firstKeys = new Set(first.flatMap(({ keys }) => keys));
-  const stableKeys = new Set<ByteString>(
-    second.flatMap(({ keys }) => keys.filter((key) => firstKeys.has(key))),
-  );
-  const signatureOf = ({ client, command, keys }: Attempt): string =>
-    JSON.stringify([client, command, keys.filter((key) => stableKeys.has(key))]);
+export class SweepPlan {
+  readonly #firstRuns: readonly Attempts[];
+  readonly #points: readonly SweepPoint[];
+  readonly #runsWithoutFault: Attempts[];
+  readonly #struckRuns: { run: Attempts; point: SweepPoint }[] = [];
+  #identities: Identities;
+  #all: PlannedRun[] = [];
+  #struckIds = new Set<string>();
 
-  // The nth write with a signature is the same write in both runs.
-  const planned = new Map<string, PlannedWrite>();
-  for (const run of [first, second]) {
-    const counts = new Map<string, number>();
-    for (const attempts of writesOf(run)) {
-      const [{ client, nth, text }] = attempts;
-      const signature = signatureOf(attempts[0]);
-      const count = (counts.get(signature) ?? 0) + 1;
-      counts.set(signature, count);
-      const matches = (attempt: Attempt): boolean => signatureOf(attempt) === signature;
-      const write = planned.get(`${count} ${signature}`) ?? {
-        client,
-        nth,
-        text,
-        changes: [],
-        isRejected: true,
-        matches,
-      };
-      write.isRejected &&= attempts.every(({ isRejected }) => isRejected);
-      write.changes.push(attempts.some(({ changed }) => hasChanged(changed)));
-      planned.set(`${count} ${signature}`, write);
+  constructor(firstRuns: readonly Attempts[], points: readonly SweepPoint[]) {
+    this.#firstRuns = firstRuns;
+    this.#points = points;
+    this.#runsWithoutFault = [...firstRuns];
+    this.#identities = new Identities(firstRuns);
+    this.#all = this.#derive();
+  }
+
+  /** One run for each write and point, in the order of the writes. */
+  get all(): readonly PlannedRun[] {
+    return this.#all;
+  }
+
+  /** The writes that the nodes rejected in each attempt, so that they have no entry to strike. */
+  get rejected(): RejectedWrite[] {
+    return this.#writesAt('lose-request')
+      .filter(({ isRejected }) => isRejected)
+      .map(({ target: { shape, nth }, attempt: { client, text } }) => ({ shape, client, nth, text }));
+  }
+
+  isStruck(target: SweepTarget): boolean {
+    return this.#struckIds.has(targetId(target));
+  }
+
+  addStruckRun(run: Attempts, point: SweepPoint): void {
+    this.#struckRuns.push({ run, point });
+    this.#noteStrike(run, point);
+  }
+
+  addRunWithoutFault(run: Attempts): void {
+    this.#runsWithoutFault.push(run);
+    this.#identities = new Identities(this.#runsWithoutFault);
+    this.#all = this.#derive();
+    this.#struckIds = new Set();
+    for (const struck of this.#struckRuns) this.#noteStrike(struck.run, struck.point);
+  }
+
+  #noteStrike(run: Attempts, point: SweepPoint): void {
+    const target = run.struck && this.#identities.targetsOf(run, point).get(run.struck);
+    if (target !== undefined) this.#struckIds.add(targetId(target));
+  }
+
+  #derive(): PlannedRun[] {
+    const positions = new Map(this.#firstRuns.flatMap(({ all }) => all).map((attempt, at) => [attempt, at]));
+    const positionOf = ({ attempt }: { attempt: Attempt }): number => positions.get(attempt) ?? 0;
+    return this.#points
+      .flatMap((point) => this.#writesAt(point))
+      .filter(({ isRejected }) => !isRejected)
+      .sort((left, right) => positionOf(left) - positionOf(right))
+      .map(({ target, attempt }) => ({ target, text: attempt.text }));
+  }
+
+  /** Returns the distinct writes of the first runs, each with its first attempt. */
+  #writesAt(point: SweepPoint): { target: SweepTarget; attempt: Attempt; isRejected: boolean }[] {
+    const writes = new Map<string, { target: SweepTarget; attempt: Attempt; isRejected: boolean }>();
+    for (const run of this.#firstRuns) {
+      for (const [attempt, target] of this.#identities.targetsOf(run, point)) {
+        const write = writes.get(targetId(target)) ?? { target, attempt, isRejected: true };
+        write.isRejected &&= attempt.isRejected;
+        writes.set(targetId(target), write);
+      }
     }
+    return [...writes.values()];
   }
-  return [...planned.values()];
-}
-
-/** Groups the selected attempts by write. */
-function writesOf(run: readonly Attempt[]): [Attempt, ...Attempt[]][] {
-  const writes = new Map<string, [Attempt, ...Attempt[]]>();
-  for (const attempt of run.filter(({ isSelected }) => isSelected)) {
-    const name = `${attempt.nth} ${attempt.client}`;
-    const attempts = writes.get(name);
-    if (attempts === undefined) writes.set(name, [attempt]);
-    else attempts.push(attempt);
-  }
-  return [...writes.values()];
 }

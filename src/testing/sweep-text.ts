@@ -1,24 +1,34 @@
 // The titles and the messages of a sweep's runs.
-import type { Attempt, Attempts, SweepPoint } from '../../engine/protocol/control/sweep.ts';
-import type { OnlyRun, SweepRun } from './every-kill-point-types.ts';
+import type { Attempt, Attempts } from '../../engine/faults/sweep/attempts.ts';
+import { shapeOf } from '../../engine/faults/sweep/shape.ts';
+import { shortened } from '../../engine/protocol/bytes/printable.ts';
+import type { SweepPoint, SweepTarget, WriteIdentity } from '../../engine/protocol/control/sweep.ts';
+import type { MissedRun, SweepRun } from './every-kill-point-types.ts';
+import type { MissReason } from './sweep-result.ts';
 
 const LISTED_MAX = 20;
+const SHAPE_CHARS_MAX = 120;
 
-export const NAME_CLIENTS =
-  'Each client must make the same writes in every run, and await them. Connections without a name count as one client, so give each concurrent worker its own: "name" in a Quorumlab client, "connectionName" in ioredis, "client_name" in redis-py, or CLIENT SETNAME.';
+export const MISS_TEXTS: Record<MissReason, string> = {
+  absent: 'the write did not arrive',
+  noLaterWrite: 'no later write changed one of its keys',
+  notExecuted: 'its node did not execute the late request',
+  limit: 'the limit on runs was reached',
+};
 
-export function writeName({ client, nth }: Pick<OnlyRun, 'client' | 'nth'>): string {
-  return client ? `write ${nth} of ${JSON.stringify(client)}` : `write ${nth}`;
+export function writeName({ shape, client, unchanged, nth }: WriteIdentity): string {
+  const write = `write ${nth} of [${shortened(shape, SHAPE_CHARS_MAX)}]`;
+  return `${write}${client ? ` by ${JSON.stringify(client)}` : ''}${unchanged ? ' that changes nothing' : ''}`;
 }
 
-export function runTitle(run: OnlyRun): string {
-  const write = writeName(run);
+export function runTitle(target: SweepTarget): string {
+  const write = writeName(target);
   const titles: Partial<Record<SweepPoint, string>> = {
     'lose-request': `Lose the request of ${write}`,
     'lose-reply': `Lose the reply to ${write}`,
-    'late-request': `Delay the request of ${write}`,
+    'late-request': `Delay the request of ${write}, place ${target.place ?? 1}`,
   };
-  return titles[run.point] ?? `Kill the leader at ${write}, ${run.point}`;
+  return titles[target.point] ?? `Kill the leader at ${write}, ${target.point}`;
 }
 
 /** Returns a clause that describes what a run struck. `killedNode` is the leader, if the fault was a kill. */
@@ -30,39 +40,46 @@ export function strikeText(run: SweepRun, killedNode: number | undefined): strin
   if (run.point === 'lose-request') return `the request of ${write} was lost: ${run.text}`;
   const end = run.overtakenBy
     ? `It was executed after: ${run.overtakenBy}`
-    : 'It was never executed, because no other write changed its keys.';
+    : 'No node reported its execution.';
   return `the request of ${write} was delayed: ${run.text}\n${end}`;
 }
 
-/** Returns null unless a write has overtaken the late request, and the late request's node has not executed it. */
-export function unfinishedLateText({ struck, overtaking }: Attempts, run: OnlyRun): string | null {
-  if (run.point !== 'late-request' || overtaking === undefined || struck?.hasEnded !== false) return null;
-  return `The point late-request of ${writeName(run)} was not tested: ${struck.text}\nIts node did not execute it before the body ended, so the reply to this write was withheld: ${overtaking.text}\nThe body must await that write, and must not kill or pause that node before it.`;
-}
-
-export function repeatHint({ point, client, nth, attempt }: OnlyRun): string {
-  const fields = [
-    `point: '${point}'`,
-    ...(client === undefined
-      ? []
-      : [`client: ${/['\\]/.test(client) ? JSON.stringify(client) : `'${client}'`}`]),
-    `nth: ${nth}`,
-    ...(attempt === undefined ? [] : [`attempt: '${attempt}'`]),
-  ];
+export function repeatHint(target: SweepTarget): string {
+  const fields = Object.entries(target).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}: ${literalOf(value)}`,
+  );
   return `To repeat only this run, pass { only: { ${fields.join(', ')} } }.`;
 }
 
-/** Lists a client's writes by number, each on a line that follows the preceding text. */
-export function clientWritesText(attempts: readonly Attempt[], client: string): string {
-  const own = attempts.filter((attempt) => attempt.isSelected && attempt.client === client);
-  const writes = own.filter(({ nth }, at) => nth !== own[at - 1]?.nth);
-  const lines = writes.slice(0, LISTED_MAX).map(({ nth, text }) => `\n  ${nth}. ${text}`);
-  const more = writes.length > LISTED_MAX ? `\n  and ${writes.length - LISTED_MAX} more` : '';
-  return `Writes of this client in the run: ${writes.length}${lines.join('')}${more}`;
+/** Returns a value as JavaScript source. */
+function literalOf(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(literalOf).join(', ')}]`;
+  if (typeof value !== 'string') return String(value);
+  return /['\\]/.test(value) ? JSON.stringify(value) : `'${value}'`;
+}
+
+export function missedText(missed: readonly MissedRun[]): string {
+  const lines = missed.map((run) => `${runTitle(run)}: ${run.reason}`);
+  return `everyKillPoint missed ${missed.length} ${missed.length === 1 ? 'run' : 'runs'}:${listText(lines)}`;
+}
+
+/** Lists the shapes of a run's selected writes and then of the others, each on a line that follows the preceding text. */
+export function writesText({ all }: Attempts): string {
+  const lineOf = ({ operations, client }: Attempt): string =>
+    `${shortened(shapeOf(operations), SHAPE_CHARS_MAX)}${client ? ` by ${JSON.stringify(client)}` : ''}`;
+  const selected = all.filter(({ isSelected }) => isSelected).map(lineOf);
+  const others = all.filter(({ isSelected }) => !isSelected).map(lineOf);
+  const otherText = others.length > 0 ? `\nOther writes:${listText(others)}` : '';
+  return `\nMatching writes: ${selected.length}${listText(selected)}${otherText}`;
+}
+
+function listText(lines: readonly string[]): string {
+  const more = lines.length > LISTED_MAX ? [`and ${lines.length - LISTED_MAX} more`] : [];
+  return [...lines.slice(0, LISTED_MAX), ...more].map((line) => `\n  ${line}`).join('');
 }
 
 export function unsupportedText(commands: readonly string[]): string {
   const names = commands.map((name) => name.toUpperCase()).join(', ');
   const allowed = commands.map((name) => `'${name}'`).join(', ');
-  return `The program sent ${names}, which Quorumlab does not support, so that part of it was not tested. If it works without them, pass { allowUnsupported: [${allowed}] }.`;
+  return `The program sent ${names}, which Quorumlab does not support, so that part of it did not run. If it works without them, pass { allowUnsupported: [${allowed}] }.`;
 }

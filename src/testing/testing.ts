@@ -15,7 +15,9 @@ export type {
   KillPointError,
   KillPointOptions,
   KillPointSummary,
+  MissedRun,
   OnlyRun,
+  RejectedWrite,
   RunnerOptions,
   SweepPoint,
   SweepRun,
@@ -43,7 +45,7 @@ export function startCluster(options: TestClusterOptions = {}): Promise<TestClus
 
 /**
  * Runs the body twice without a fault to plan its writes, and then on a new cluster for each write and each point.
- * Rejects with a `KillPointError` if the body fails, or if a write could not be struck.
+ * Rejects with a `KillPointError` if the body fails, and with an error if no fault has struck.
  */
 export function everyKillPoint(
   body: KillPointBody,

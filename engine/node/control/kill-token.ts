@@ -11,12 +11,12 @@ import {
   readFileSync,
   readSync,
   renameSync,
+  statSync,
   unlinkSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { TriggerTokens } from '../../protocol/control/client-fault.ts';
 import type { NodeMessage } from '../../protocol/control/control.ts';
 import type { KillPointReport, KillToken, SeenWrite, WriteTally } from '../../protocol/control/kill-point.ts';
 import type { JournalRecord, SweepJournal } from '../../protocol/control/sweep.ts';
@@ -30,9 +30,19 @@ function unsentPath(directory: string, pid: number): string {
   return join(directory, `unsent-${pid}.jsonl`);
 }
 
-/** The file `count` has one byte for each selected write, and `listed` one line of JSON for each listed write. */
-function tallyPaths(tokenPath: string): { count: string; listed: string; journal: string } {
-  return { count: `${tokenPath}.count`, listed: `${tokenPath}.jsonl`, journal: `${tokenPath}.journal` };
+/** `listed` and `journal` have one line of JSON for each record, and the others one byte for each write that they count. */
+function tallyPaths(tokenPath: string): Record<'count' | 'begun' | 'settled' | 'listed' | 'journal', string> {
+  return {
+    count: `${tokenPath}.count`,
+    begun: `${tokenPath}.begun`,
+    settled: `${tokenPath}.settled`,
+    listed: `${tokenPath}.jsonl`,
+    journal: `${tokenPath}.journal`,
+  };
+}
+
+function sizeOf(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
 /** Returns the content of a file and deletes it. A missing file counts as empty. */
@@ -86,13 +96,15 @@ function readFrom(path: string, offset: number): Buffer {
 export function createKillToken(directory: string): KillToken {
   const path = join(directory, `kill-${randomUUID()}`);
   mkdirSync(directory, { recursive: true });
-  const { count, listed, journal } = tallyPaths(path);
-  for (const file of [path, count, listed, journal]) writeFileSync(file, '');
+  const { count, begun, settled, listed, journal } = tallyPaths(path);
+  for (const file of [path, count, begun, settled, listed, journal]) writeFileSync(file, '');
   return {
     path,
     revoke: () => removeFile(path),
     isClaimedBy: (pid) => existsSync(claimPath(directory, pid)),
+    record: journalOf(path).append,
     takeWrites() {
+      for (const file of [begun, settled]) removeFile(file);
       const writes = takeLines<SeenWrite>(listed);
       return { count: takeFile(count).length, listed: writes, journal: takeLines<JournalRecord>(journal) };
     },
@@ -101,9 +113,15 @@ export function createKillToken(directory: string): KillToken {
 
 /** Returns the tally of a token. An armed node calls this. */
 export function tallyOf(tokenPath: string): WriteTally {
-  const { count, listed } = tallyPaths(tokenPath);
+  const { count, begun, settled, listed } = tallyPaths(tokenPath);
   return {
     count: () => append(count, '.'),
+    begin() {
+      // In this order, a write that a leader appends meanwhile is counted twice rather than never.
+      const inFlight = append(begun, '.') - sizeOf(settled);
+      return inFlight + sizeOf(count);
+    },
+    settle: () => void append(settled, '.'),
     list: (write) => void append(listed, `${JSON.stringify(write)}\n`),
   };
 }
@@ -122,18 +140,15 @@ export function journalOf(tokenPath: string): SweepJournal {
   };
 }
 
-/** A fault of a client's link uses the same files. Its node survives, so the claim needs no record. */
-export const FILE_TRIGGER_TOKENS: TriggerTokens = {
-  count: (tokenPath) => tallyOf(tokenPath).count(),
-  claim(tokenPath) {
-    try {
-      unlinkSync(tokenPath);
-      return true;
-    } catch {
-      return false;
-    }
-  },
-};
+/** Claims the token of a fault of a client's link. Its node survives, so the claim needs no record. */
+export function claimToken(tokenPath: string): boolean {
+  try {
+    unlinkSync(tokenPath);
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 /** Claims the token for this process and stores the report. Returns false if it is revoked or another node has it. */
 export function claimKillToken(tokenPath: string, report: KillPointReport): boolean {

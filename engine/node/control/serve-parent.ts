@@ -2,12 +2,12 @@
 // messages of its parent process, and reports to it.
 import { printable } from '../../protocol/bytes/printable.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
-import type { KillPointHost } from '../../protocol/control/kill-point.ts';
+import type { FaultHost } from '../../protocol/control/kill-point.ts';
 import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-protocol.ts';
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
 import { type ControlChannel, deliverMessages, unsentRequestMessages } from './control-channel.ts';
-import { claimKillToken, journalOf, saveUnsent, tallyOf } from './kill-token.ts';
+import { claimKillToken, claimToken, journalOf, saveUnsent, tallyOf } from './kill-token.ts';
 
 export type { ServedNode };
 
@@ -40,9 +40,10 @@ export function fail(code: number, message: string): void {
   afterLastMessages(() => process.exit(code));
 }
 
-export const PROCESS_KILL_POINTS: KillPointHost = {
+export const PROCESS_FAULT_HOST: FaultHost = {
   tallyOf,
   journalOf,
+  claim: claimToken,
   kill(tokenPath, report) {
     if (!claimKillToken(tokenPath, report)) return false;
     afterLastMessages(() => {

@@ -1,5 +1,5 @@
 // The faults of a client's link. Only a node's parent process can arm one, and each strikes one request.
-import type { ByteString } from '../bytes/byte-string.ts';
+import type { KeySelection } from './kill-point.ts';
 
 /**
  * `lose-request`: the connection closes, and the request is never executed.
@@ -16,8 +16,8 @@ export interface ClientFaultTrigger {
   fault: ClientFault;
   /** The name of the selected connections, or null for all connections. */
   client: string | null;
-  /** A key that a selected request names, or a prefix of such a key. Null also selects requests that name no key. */
-  keys: { only: ByteString } | { prefix: ByteString } | null;
+  /** Null also selects requests that name no key. */
+  keys: KeySelection | null;
   /** The position of the request among the selected ones, from 1, in the order of their arrival at any node. */
   nth: number;
   /** Identifies the token that all armed nodes share. */
@@ -31,6 +31,8 @@ export interface TriggerStrike {
   client: string;
   /** The command, with long keys and values abridged. */
   text: string;
+  /** The reason why the node executed the request instead of holding it. */
+  declined?: string;
 }
 
 /** A sweep has struck a request with a fault of the client's link, or has released its late request. */
@@ -40,11 +42,3 @@ export interface SweepStrike {
 }
 
 export type Strike = TriggerStrike | SweepStrike;
-
-/** Lets all armed nodes share one count and one strike. Its calls are synchronous. */
-export interface TriggerTokens {
-  /** Counts a selected request and returns its position, or 0 if the parent has ended the count. */
-  count(tokenPath: string): number;
-  /** Returns true for only one call on any node, and for none after the parent has revoked the token. */
-  claim(tokenPath: string): boolean;
-}

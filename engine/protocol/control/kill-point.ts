@@ -9,20 +9,30 @@ import type { JournalRecord, SweepJournal, SweepTarget } from './sweep.ts';
 export const KILL_POINTS = ['before-replication', 'after-commit'] as const;
 export type KillPoint = (typeof KILL_POINTS)[number];
 
+/** The key that a selected request names, or a prefix of such a key. */
+export type KeySelection = { only: ByteString } | { prefix: ByteString };
+
 /** Selects the write at which a leader kills itself. */
-export interface KillTrigger {
+export interface CountedTrigger {
   point: KillPoint;
-  /** The key that a selected write may change, or a prefix of such a key. */
-  keys: { only: ByteString } | { prefix: ByteString };
+  keys: KeySelection;
   /** Keys with this prefix are neither selected nor listed. */
   ignoredPrefix: ByteString | null;
-  /** The position of the write among the selected ones, from 1. With Infinity, the leaders only count. */
+  /** The position of the write among the selected ones, from 1. */
   nth: number;
   /** Identifies the `KillToken` and its `WriteTally`. */
   tokenPath: string;
-  /** Makes the nodes keep a journal of their clients' writes. A target replaces `point` and `nth`. */
-  sweep?: { target: SweepTarget | null } | undefined;
 }
+
+/** Makes the nodes keep a journal of their clients' writes, and strike the target if there is one. */
+export interface SweepTrigger {
+  target: SweepTarget | null;
+  keys: KeySelection;
+  /** Identifies the `KillToken` and its `SweepJournal`. */
+  tokenPath: string;
+}
+
+export type KillTrigger = CountedTrigger | SweepTrigger;
 
 /** A log entry that a leader appended while a kill was armed, and that may change a key. */
 export interface SeenWrite {
@@ -47,6 +57,10 @@ export interface SeenWrites {
 export interface WriteTally {
   /** Counts a selected write and returns its position, or 0 if the parent has ended the count. */
   count(): number;
+  /** Notes a selected write in flight, and returns the number of counted writes and of those in flight on any node. */
+  begin(): number;
+  /** Notes that a write in flight has been counted, or has failed. */
+  settle(): void;
   list(write: SeenWrite): void;
 }
 
@@ -59,11 +73,12 @@ export interface KillPointReport {
   at: number;
 }
 
-/** What an armed node needs from its platform. */
-export interface KillPointHost {
+/** What an armed node needs from its platform. All armed nodes share what a token's path identifies. */
+export interface FaultHost {
   tallyOf(tokenPath: string): WriteTally;
-  /** Absent if the platform runs no sweeps. */
-  journalOf?(tokenPath: string): SweepJournal;
+  journalOf(tokenPath: string): SweepJournal;
+  /** Returns true for only one call on any node, and for none after the parent has revoked the token. */
+  claim(tokenPath: string): boolean;
   /** Ends the process with SIGKILL once its last reports are sent. Returns false if the token is no longer valid. */
   kill(tokenPath: string, report: KillPointReport): boolean;
 }
@@ -75,6 +90,8 @@ export interface KillToken {
   revoke(): void;
   /** Returns whether the process has claimed the file. That is known before its exit is reported. */
   isClaimedBy(pid: number): boolean;
+  /** Appends to the journal. */
+  record(record: JournalRecord): void;
   /** Ends the count, and returns the content of the tally. */
   takeWrites(): SeenWrites;
 }

@@ -33,6 +33,9 @@ export interface RequestSummary {
   isFromConsole?: true;
 }
 
+/** The first 16 distinct keys that a write's entry changed, or `all` if it deleted every key. */
+export type ReportedChanges = readonly string[] | 'all';
+
 /** The state of a request. A later report with the same `number` replaces it. Times are by the node's wall clock. */
 export interface RequestReport extends RequestSummary {
   /** Counts the requests of this process from 1, including those that are not reported. */
@@ -45,7 +48,7 @@ export interface RequestReport extends RequestSummary {
   fingerprint?: number;
   entry?: { index: number; term: number };
   /** Set when the node has applied the entry. `resultIndex` is an earlier entry's if the write repeats that one. */
-  applied?: { resultIndex: number; isUnchanged: boolean };
+  applied?: { resultIndex: number; changedKeys: ReportedChanges };
   /** The last entry that the node had applied when it served the read. */
   read?: { index: number; term: number };
   /** When the node learned that the applied or read entry was committed. Absent if that was before its start. */

@@ -59,12 +59,12 @@ export interface TurnLimits {
   looksMax?: number;
 }
 
-/** Observes the loop while a kill point is armed, and may stop it. */
-export interface LoopInspector {
-  beforeReady(ready: Ready): void;
-  afterReady(): void;
+/** The optional hook of the loop. Every message and every result leaves a node through a Ready. */
+export interface LoopHook {
+  /** Takes over a Ready, which it passes to `execute` unless it stops the node. */
+  handle(ready: Ready, execute: (ready: Ready) => void): void;
   /** This leader has appended the entries of a follower's `Propose`. */
-  appendedForwarded(from: number, firstIndex: number): void;
+  appendedForwarded?(from: number, firstIndex: number, lastIndex: number): void;
 }
 
 /** After so long, the rest is left for the next turn, so that heartbeats and other clients are heard in between. */
@@ -73,8 +73,7 @@ const TURN_MS_MAX = 25;
 const APPLIED_AT_ONCE_MAX = 64;
 
 export class HostLoop {
-  inspector: LoopInspector | null = null;
-  #heldMessages: Message[] | null = null;
+  hook: LoopHook | null = null;
   readonly #parts: HostLoopParts;
   #peers: Pick<PeerTransport, 'sendNow'> | null = null;
   #diverted: ((messages: readonly Message[]) => void) | null = null;
@@ -132,18 +131,7 @@ export class HostLoop {
     this.#parts.raft.stopPacing();
   }
 
-  /** While true, outgoing messages wait. */
-  holdMessages(isHeld: boolean): void {
-    const held = this.#heldMessages ?? [];
-    this.#heldMessages = isHeld ? held : null;
-    if (!isHeld && held.length > 0 && !this.#stopped) this.send(held);
-  }
-
   send(messages: readonly Message[]): void {
-    if (this.#heldMessages !== null) {
-      this.#heldMessages.push(...messages);
-      return;
-    }
     const { clock, time, history, events } = this.#parts;
     const sentAt = clock.now();
     time.tell(messages);
@@ -167,7 +155,7 @@ export class HostLoop {
       const { lastIndex } = raft.log;
       raft.step(message);
       if (message.type === 'Propose' && raft.log.lastIndex > lastIndex)
-        this.inspector?.appendedForwarded(message.from, lastIndex + 1);
+        this.hook?.appendedForwarded?.(message.from, lastIndex + 1, raft.log.lastIndex);
       this.#parts.recovery?.afterStep(message);
       if (message.type === 'Heartbeat') history.heard(message);
       if (message.type === 'InstallSnapshotResponse') snapshots.answered(message);
@@ -194,10 +182,8 @@ export class HostLoop {
     if (this.#diverted === null) this.#pacer.pace(startedAt);
     while (raft.hasReady() && !this.#stopped) {
       const ready = raft.ready(this.#appliedAtOnceMax);
-      this.inspector?.beforeReady(ready);
-      if (this.#stopped) break;
-      this.#carryOut(ready);
-      this.inspector?.afterReady();
+      if (this.hook === null) this.#carryOut(ready);
+      else this.hook.handle(ready, (given) => this.#carryOut(given));
       if (clock.now() - startedAt < this.#turnMsMax) continue;
       this.wake();
       break;

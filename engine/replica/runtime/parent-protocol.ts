@@ -9,12 +9,11 @@ import {
 } from '../../protocol/control/control.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
 import type { NodeFaults } from '../../protocol/control/faults.ts';
-import type { KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/control/node-status.ts';
-import type { RequestInterceptor } from '../../server/requests/request-interceptor.ts';
 import { ActionRefused } from '../driver/node-actions.ts';
 import type { StepMode } from '../steps/step-mode.ts';
+import type { NodeExtension } from './node-extension.ts';
 import type { NodeHost } from './running-node.ts';
 import { carryOutStep, holdInParent } from './serve-steps.ts';
 import { StatusTimer } from './status-timer.ts';
@@ -32,14 +31,11 @@ export interface ServedNode {
   readonly isIdle?: boolean;
   /** Absent when the node has no step mode. */
   readonly steps?: StepMode;
-  /** Absent when the node has no faults of a client's link. */
-  readonly interceptor?: RequestInterceptor | undefined;
+  readonly extension?: NodeExtension | undefined;
   /** Null while there is nothing new to say. */
   status(): NodeStatus | null;
   outsideClients?(): OutsideClient[] | undefined;
   setFaults(faults: NodeFaults): void;
-  /** Absent when the node has no kill points. */
-  armKill?(trigger: KillTrigger | null): void;
   act(action: NodeAction): Promise<void>;
   readEntries(of: { from: number; count: number }): EntriesRead;
   stop(reason: string): Promise<void>;
@@ -72,7 +68,7 @@ export class ParentProtocol {
   }
 
   /** Returns the callbacks through which a node reports to its parent. */
-  callbacks(isStepping: boolean): Pick<NodeHost, 'events' | 'onActive' | 'onStrike' | 'hold'> {
+  callbacks(isStepping: boolean): Pick<NodeHost, 'events' | 'onActive' | 'hold'> {
     return {
       events: (events: readonly NodeEvent[]) => {
         this.#send({ type: 'events', events });
@@ -80,7 +76,6 @@ export class ParentProtocol {
         if (events.some(({ event }) => !ROUTINE_EVENTS.has(event.type))) this.reportStatus();
       },
       onActive: () => this.reportStatus(),
-      onStrike: (strike) => this.#send({ type: 'struck', strike }),
       hold: isStepping ? holdInParent(this.#send) : undefined,
     };
   }
@@ -122,17 +117,14 @@ export class ParentProtocol {
       this.#sendStatus();
       return { type: 'stepped', requestId, explanation };
     }
-    if (message.type === 'armKill') {
-      if (node.armKill === undefined) throw new ActionRefused('kill points need Quorumlab nodes');
-      node.armKill(message.trigger);
-      return { type: 'done', requestId };
-    }
-    if (message.type === 'armClientFaults' || message.type === 'releaseRequest') {
-      const { interceptor } = node;
-      if (interceptor === undefined)
-        throw new ActionRefused("the faults of a client's link need Quorumlab nodes");
-      if (message.type === 'armClientFaults') interceptor.arm(message.triggers);
-      else await interceptor.release(message.triggerId);
+    if (
+      message.type === 'armKill' ||
+      message.type === 'armClientFaults' ||
+      message.type === 'releaseRequest'
+    ) {
+      if (node.extension === undefined)
+        throw new ActionRefused("kill points and the faults of a client's link need Quorumlab nodes");
+      await node.extension.execute(message);
       return { type: 'done', requestId };
     }
     // The parent needs the final commit index to detect the entries that the power cut loses.

@@ -4,27 +4,24 @@ import { Keyspace } from '../../kv/keyspace.ts';
 import { wait } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/log.ts';
 import type { PeerTransport } from '../../platform/peers.ts';
-import type { Strike, TriggerTokens } from '../../protocol/control/client-fault.ts';
 import type { NodeAction } from '../../protocol/control/control.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
 import { diskOperationName, type NodeFaults } from '../../protocol/control/faults.ts';
-import type { KillPointHost, KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/control/node-status.ts';
 import { members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { EntryKind, type NodeId } from '../../raft/types.ts';
-import { RequestInterceptor } from '../../server/requests/request-interceptor.ts';
 import type { LogStoreError } from '../../storage/types.ts';
 import { createCore } from '../driver/core.ts';
 import { configurationOf } from '../driver/raft-options.ts';
 import { Replica } from '../replica.ts';
 import type { HoldMessages, StepMode } from '../steps/step-mode.ts';
-import { armKill } from './arm-kill.ts';
 import { ClusterOrigin } from './cluster-origin.ts';
 import { claimFolder, clockNoteOf, firstVoters, membersStorageOf, outlastPromises } from './folder-owner.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
+import type { ExtendedNode, NodeExtension } from './node-extension.ts';
 import type { ClientListener, LostFile, NodePlatform } from './node-platform.ts';
 import { type NodeVariant, PRODUCTION_VARIANT } from './node-variant.ts';
 import { RemovalNotices } from './removal-notices.ts';
@@ -39,13 +36,8 @@ export interface NodeHost {
   onActive?(): void;
   /** If present, the node starts in step mode and hands its peer messages to this function. */
   hold?: HoldMessages | undefined;
-  /** Absent if the node has no parent that could arm a kill. */
-  killPoints?: KillPointHost;
-  /** Absent if the node has no parent that could arm the faults of a client's link. */
-  triggerTokens?: TriggerTokens | undefined;
-  onStrike?(strike: Strike): void;
-  /** Whether `events` also receives the requests of clients other than the app. */
-  reportsRequests?: boolean;
+  /** Creates the node's extension. Absent if the node has no parent. */
+  extend?: ((node: ExtendedNode) => NodeExtension) | undefined;
   /** Turns group commit off. Only a parent process sets it, to measure the difference. */
   syncsEachEntry?: boolean;
 }
@@ -60,10 +52,6 @@ export interface NodeParts {
   platform: NodePlatform;
   /** Default: the production node. */
   variant?: NodeVariant | undefined;
-}
-
-function interceptorOf({ triggerTokens, onStrike }: NodeHost): RequestInterceptor | undefined {
-  return triggerTokens && onStrike && new RequestInterceptor(triggerTokens, onStrike);
 }
 
 interface OpenedParts {
@@ -110,7 +98,7 @@ export async function runNode(config: NodeConfig, parts: NodeParts): Promise<Run
 
 export class RunningNode {
   readonly config: NodeConfig;
-  readonly interceptor: RequestInterceptor | undefined;
+  readonly extension: NodeExtension | undefined;
   readonly #host: NodeHost;
   readonly #platform: NodePlatform;
   readonly #variant: NodeVariant;
@@ -129,7 +117,6 @@ export class RunningNode {
     const { clock, markers } = platform;
     this.config = config;
     this.#host = host;
-    this.interceptor = interceptorOf(host);
     this.#platform = platform;
     this.#variant = variant;
     this.#keyspace = keyspace;
@@ -193,12 +180,12 @@ export class RunningNode {
       events: (events) => {
         if (!this.#hasFailed) host.events(events);
       },
-      reportsRequests: host.reportsRequests,
-      interceptor: this.interceptor,
       onActive: () => host.onActive?.(),
       powerCut: (seed) => this.#powerCut(seed),
     });
     raiseDiverged = (message) => this.#replica.record({ type: 'alarmRaised', alarm: 'diverged', message });
+    const reportStatus = (): void => host.onActive?.();
+    this.extension = host.extend?.({ clock, raft, keyspace, replica: this.#replica, reportStatus });
     if (host.hold !== undefined) this.steps.enter(host.hold);
   }
 
@@ -322,22 +309,6 @@ export class RunningNode {
     this.#replica.faultsChanged(faults);
     this.#disk.setFaults(faults.disk);
     this.#open.peers.setLinkFaults(faults.links);
-  }
-
-  /** Arms a kill point, or disarms it with null. */
-  armKill(trigger: KillTrigger | null): void {
-    const { clock } = this.#platform;
-    const parts = {
-      raft: this.#raft,
-      clock,
-      keyspace: this.#keyspace,
-      replica: this.#replica,
-      interceptor: this.interceptor,
-      killPoints: this.#host.killPoints,
-      tokens: this.#host.triggerTokens,
-      onSilenced: () => clock.soon(() => this.#host.onActive?.()),
-    };
-    armKill(parts, trigger);
   }
 
   /** Called also when a fault ends by itself. */

@@ -12,6 +12,8 @@ import type { ProtocolHandler } from '../requests/client-protocol.ts';
 /** `slot`: the place of its reply among the connection's replies. */
 export interface ClientRequest {
   slot: number;
+  /** The length of its line. */
+  bytes: number;
   request: Request | MemberRequest;
 }
 
@@ -89,7 +91,7 @@ export class JsonLinesHandler implements ProtocolHandler {
       if (request.type === 'refused') {
         this.#connection.reply(this.#connection.reserve(), request.reply);
       } else {
-        requests.push({ slot: this.#connection.reserve(line.length), request });
+        requests.push({ slot: this.#connection.reserve(line.length), bytes: line.length, request });
       }
     }
     // Replies to bad lines may have closed the connection, if the client reads too slowly.

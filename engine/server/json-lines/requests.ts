@@ -27,14 +27,13 @@ import type { NodeId } from '../../raft/types.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
 import type { ClusterTime } from '../requests/cluster-time.ts';
+import type { DeferredRequest } from '../requests/connection-hook.ts';
 import { OwedReplies } from '../requests/pending-replies.ts';
 import { ANY_REPLY_BYTES, replyBytesOf, valueBytesOf, valueBytesWritten } from '../requests/reply-size.ts';
-import type { ArrivedRequest } from '../requests/request-interceptor.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
 import type { ReadServe, RequestFailure, WriteReply } from '../requests/requester.ts';
 import { ClientAuth } from './auth.ts';
 import { Backups } from './backups.ts';
-import { contentOf, describeRequest, isReported } from './describe-request.ts';
 import type { ClientRequest } from './handler.ts';
 import type { MemberRequests } from './member-requests.ts';
 import {
@@ -83,21 +82,15 @@ const WATCHES_PER_CONNECTION_MAX = 256;
 const PATTERN_TOO_SLOW = 'matching the pattern against long keys takes too long; use a shorter pattern';
 const NO_ID: Identified = { id: null };
 
-function report(request: DataRequest, { connection: { reports, name }, slot }: Place): void {
-  if (!isReported(request)) return;
-  reports?.received(() => describeRequest(request, name));
-  reports?.reserved(slot);
-}
-
 function isStale(request: DataRequest): boolean {
   // The following pages of a backup are in this node's memory: no other node has them, and nothing has to be confirmed.
   const isPage = request.type === 'backup' && request.cursor !== null;
   return isPage || (request.type !== 'write' && request.consistency === 'stale');
 }
 
-/** Only a connection of the client port has an interceptor. */
-function isArmed(connection: JsonConnection): connection is ClientConnection {
-  return connection.interceptor?.isArmed === true;
+/** Only a connection of the client port has a hook. */
+function hasHook(connection: JsonConnection): connection is ClientConnection {
+  return Boolean(connection.hook);
 }
 
 export class JsonRequests {
@@ -108,8 +101,8 @@ export class JsonRequests {
   readonly #options: JsonRequestsOptions;
   readonly #sessions = new WeakMap<JsonConnection, JsonSession>();
   /** Sessions that have `held` requests. */
-  readonly #withHeld = new Set<JsonSession>();
-  /** The requests that wait behind one that a fault of the client's link has struck. */
+  readonly #waitingSessions = new Set<JsonSession>();
+  /** The requests that wait behind a deferred one. */
   readonly #suspended = new WeakMap<JsonConnection, ClientRequest[]>();
   readonly #refusals: Refusals;
   readonly #replyToWrite: WriteReply<JsonSession, Identified> = (result, _session, { id }) =>
@@ -138,30 +131,26 @@ export class JsonRequests {
   readonly take = (connection: JsonConnection, requests: readonly ClientRequest[]): void => {
     const { members, clock } = this.#options;
     for (const each of requests) {
-      const waiting = connection.interceptor ? this.#suspended.get(connection) : undefined;
-      if (waiting !== undefined) {
-        waiting.push(each);
-        continue;
-      }
-      const { slot, request } = each;
+      if (hasHook(connection) && this.#waitsBehindDeferred(connection, each)) continue;
+      const { slot, bytes, request } = each;
       const to = { id: request.id, slot, connection };
       if (!this.#auth.admits(request, to)) continue;
       if (request.type === 'memberList' || request.type === 'memberChange') {
         members.take(request, to, clock.now());
       } else {
-        this.#carryOut(request, to);
+        this.#carryOut(request, to, bytes);
       }
     }
   };
 
-  #carryOut(request: Exclude<Request, AuthRequest>, to: Place): void {
+  #carryOut(request: Exclude<Request, AuthRequest>, to: Place, bytes: number): void {
     switch (request.type) {
       case 'write':
       case 'get':
       case 'read':
       case 'scan':
       case 'backup':
-        this.#takeData(request, to);
+        this.#takeData(request, to, bytes);
         return;
       case 'status':
         this.statusWaiters.add(() => sendReply(to, this.#options.statusReply(to.id)));
@@ -215,26 +204,28 @@ export class JsonRequests {
     return session;
   }
 
-  #takeData(request: DataRequest, to: Place): void {
-    if (to.connection.reports) report(request, to);
-    if (!this.#intercept(request, to)) this.#execute(request, to);
+  #takeData(request: DataRequest, to: Place, bytes: number): void {
+    const { connection, slot } = to;
+    const isDeferred =
+      hasHook(connection) &&
+      connection.hook?.received({
+        protocol: 'jsonLines',
+        request,
+        isRedirected: this.#isRedirected(request),
+        slot,
+        bytes,
+        defer: () => this.#defer(request, to, connection),
+      });
+    if (!isDeferred) this.#execute(request, to);
   }
 
-  /** Returns true if a fault of the client's link has struck the request. One that is only redirected is not counted. */
-  #intercept(request: DataRequest, to: Place): boolean {
-    const { connection, slot } = to;
-    if (!isArmed(connection) || !isReported(request) || this.#isRedirected(request)) return false;
+  #defer(request: DataRequest, to: Place, connection: ClientConnection): DeferredRequest {
     const waiting: ClientRequest[] = [];
-    const arrived: ArrivedRequest = {
-      connection,
-      slot,
-      description: describeRequest(request, connection.name),
-      keys: contentOf(request).keys,
+    this.#suspended.set(connection, waiting);
+    connection.disown(to.slot);
+    connection.holdInput(true);
+    return {
       execute: () => this.#execute(request, to),
-      suspend: () => {
-        this.#suspended.set(connection, waiting);
-        connection.holdInput(true);
-      },
       resume: () => {
         this.#suspended.delete(connection);
         if (connection.closed) return;
@@ -242,7 +233,15 @@ export class JsonRequests {
         this.take(connection, waiting);
       },
     };
-    return connection.interceptor?.intercept(arrived) === true;
+  }
+
+  /** The waiting requests are the rest of one read. They must not close the input gate for other connections. */
+  #waitsBehindDeferred(connection: ClientConnection, request: ClientRequest): boolean {
+    const waiting = connection.isInputHeld ? this.#suspended.get(connection) : undefined;
+    if (waiting === undefined) return false;
+    waiting.push(request);
+    connection.disown(request.slot);
+    return true;
   }
 
   #isRedirected(request: DataRequest): boolean {
@@ -258,7 +257,7 @@ export class JsonRequests {
 
   #hold(session: JsonSession, isWrite: boolean, enqueue: () => void): void {
     session.held.push({ isWrite, enqueue });
-    this.#withHeld.add(session);
+    this.#waitingSessions.add(session);
   }
 
   #enqueue(request: DataRequest, to: Place, session: JsonSession): void {
@@ -301,9 +300,9 @@ export class JsonRequests {
   goOn(): void {
     if (this.#options.raft.leaderId !== 0) this.statusWaiters.release();
     this.watches.sendChanges();
-    for (const session of this.#withHeld) {
+    for (const session of this.#waitingSessions) {
       session.takeHeld();
-      if (session.held.length === 0) this.#withHeld.delete(session);
+      if (session.held.length === 0) this.#waitingSessions.delete(session);
     }
   }
 

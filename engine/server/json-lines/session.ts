@@ -7,15 +7,9 @@ import type {
   RequestId,
   ScanRequest,
 } from '../../protocol/json-lines/line.ts';
+import type { ConnectionHook } from '../requests/connection-hook.ts';
 import type { OwedReplies } from '../requests/pending-replies.ts';
-import type { RequestInterceptor } from '../requests/request-interceptor.ts';
-import type { ConnectionReports } from '../requests/request-reporter.ts';
-import {
-  KEYSPACE_FULL,
-  type Requester,
-  type RequestFailure,
-  type WriteProgress,
-} from '../requests/requester.ts';
+import { KEYSPACE_FULL, type Requester, type RequestFailure } from '../requests/requester.ts';
 import type { WatchConnection } from './watches.ts';
 
 /** What the reply repeats of its request. */
@@ -25,9 +19,7 @@ export interface Identified {
 
 export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
-  readonly reports?: ConnectionReports | null;
-  readonly progress?: WriteProgress | null;
-  readonly interceptor?: RequestInterceptor | null;
+  readonly hook?: ConnectionHook | null;
   name?: string;
   markAsApp?(): void;
   reply(slot: number, reply: string | Uint8Array): void;
@@ -82,12 +74,8 @@ export class JsonSession implements Requester {
     return this.#connection.closed;
   }
 
-  get reports(): ConnectionReports | null | undefined {
-    return this.#connection.reports;
-  }
-
-  get progress(): WriteProgress | null | undefined {
-    return this.#connection.progress;
+  get hook(): ConnectionHook | null | undefined {
+    return this.#connection.hook;
   }
 
   hasRoomFor(slot: number): boolean {

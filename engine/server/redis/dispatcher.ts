@@ -3,22 +3,14 @@
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import { refusalOfWrite } from '../../protocol/operations/write-limits.ts';
 import { arityError, arityFits, subcommandError } from '../../protocol/redis/command-table.ts';
-import type { RequestInterceptor } from '../requests/request-interceptor.ts';
+import type { DeferredRequest } from '../requests/connection-hook.ts';
 import type { CommandIndex } from './command-index.ts';
 import { abort, failWatch } from './commands/transactions.ts';
-import {
-  describeRejected,
-  describeRequest,
-  executedCommands,
-  isReported,
-  keysOf,
-  rejectedName,
-} from './describe-request.ts';
-import { unsupportedReason } from './errors.ts';
+import { rejectedName, unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';
 import { jsonHint } from './inline.ts';
 import { sizeRefusal } from './key-command.ts';
-import { keptArgs, type RespArgs } from './parser.ts';
+import { argvOf, keptArgs, type RespArgs } from './parser.ts';
 import { error, QUEUED } from './reply.ts';
 import type {
   BoundCommand,
@@ -48,8 +40,6 @@ export class RespDispatcher implements RespSink {
   readonly #commands: CommandIndex;
   /** What the commands that the node answers by itself have taken since others had their turn. */
   #spentMs = 0;
-  /** The current command is in the list of requests. */
-  #isListed = false;
 
   constructor(session: RespSession, commands: CommandIndex) {
     this.#session = session;
@@ -64,58 +54,54 @@ export class RespDispatcher implements RespSink {
   command(args: RespArgs): void {
     const session = this.#session;
     if (session.replies === 'skip') session.replies = 'skipNext';
-    this.#isListed = false;
     const bound = this.#commands.find(args);
     if (bound === null) {
-      this.#reject(args, unknownCommand(argvOf(args)));
+      this.#reject(null, args, unknownCommand(argvOf(args)));
       return;
     }
     session.lastCommand = bound.spec.name;
     session.node.commandsTotal++;
-    if (session.reports !== null) this.#report(bound, args);
     const misuse = this.#misuseOf(bound, args);
     if (misuse !== null) {
       if (misuse === TOO_MANY_ARGUMENTS && bound.spec.name === 'watch') failWatch(session);
-      if (session.transaction !== null && bound.spec.name === 'exec') session.answer(abort(session, misuse));
-      else this.#reject(args, error(misuse));
+      if (session.transaction !== null && bound.spec.name === 'exec') this.#abort(bound, args, misuse);
+      else this.#reject(bound, args, error(misuse));
       return;
     }
     if (!session.authenticated && !bound.needsNoAuth) {
-      this.#reject(args, NO_AUTH);
+      this.#reject(bound, args, NO_AUTH);
       return;
     }
     if (session.transaction !== null && !(bound.body.kind === 'local' && bound.body.runsInMulti === true)) {
       const refusal = this.#queue(session.transaction, bound, args);
       if (refusal === null) session.answer(QUEUED);
-      else this.#reject(args, refusal);
+      else this.#reject(bound, args, refusal);
       return;
     }
-    const { interceptor } = session.connection;
-    if (!interceptor?.isArmed || !this.#intercept(interceptor, bound, args)) this.#execute(bound, args);
+    const isDeferred = session.hook?.received({
+      protocol: 'resp',
+      session,
+      bound,
+      args,
+      slot: session.connection.nextSlot,
+      bytes: args.requestBytes + (session.transaction?.bytes ?? 0),
+      defer: () => this.#defer(bound, args),
+    });
+    if (!isDeferred) this.#execute(bound, args);
   }
 
-  /** Returns true if a fault of the client's link has struck the command. */
-  #intercept(interceptor: RequestInterceptor, bound: BoundCommand, args: RespArgs): boolean {
-    const session = this.#session;
-    const { connection, handler } = session;
-    const request = { bound, argv: argvOf(args) };
-    const commands = executedCommands(request, session);
-    if (commands.length === 0) return false;
-    const kept = keptArgs(request.argv, args.requestBytes);
-    return interceptor.intercept({
-      connection,
-      slot: connection.nextSlot,
-      description: describeRequest(request, session),
-      keys: commands.flatMap(keysOf),
-      execute: () => this.#execute(bound, kept),
-      suspend: () => handler.setSuspended(true),
-      resume: () => handler.setSuspended(false),
-    });
+  #defer(bound: BoundCommand, args: RespArgs): DeferredRequest {
+    const { handler } = this.#session;
+    const kept = keptArgs(argvOf(args), args.requestBytes);
+    handler.setSuspended(true);
+    return { execute: () => this.#execute(bound, kept), resume: () => handler.setSuspended(false) };
   }
 
   #execute(bound: BoundCommand, args: RespArgs): void {
     const session = this.#session;
-    if ((bound.changesReplies && !session.owed.isAnswered) || (bound.isWrite && session.owed.isOver)) {
+    const mustWait =
+      (bound.changesReplies && !session.owed.isAnswered) || (bound.isWrite && session.owed.isOver);
+    if (mustWait && !session.closed) {
       const argv = argvOf(args);
       session.hold(() => {
         if (bound.body.kind === 'local') this.#runLocal(bound, bound.body, argv);
@@ -128,16 +114,9 @@ export class RespDispatcher implements RespSink {
     }
   }
 
-  #report(bound: BoundCommand, args: RespArgs): void {
+  #notifyRejected(bound: BoundCommand | null, argv: readonly ByteString[]): void {
     const session = this.#session;
-    this.#isListed = isReported(bound, session);
-    if (this.#isListed)
-      session.reports?.received(() => describeRequest({ bound, argv: argvOf(args) }, session));
-  }
-
-  #reportRejected(name: string): void {
-    const session = this.#session;
-    if (!this.#isListed) session.reports?.received(() => describeRejected(name, session));
+    session.hook?.rejected({ slot: session.connection.nextSlot, session, bound, argv });
   }
 
   #misuseOf({ spec, isWrite, hasPatterns }: BoundCommand, args: RespArgs): string | null {
@@ -162,18 +141,23 @@ export class RespDispatcher implements RespSink {
   }
 
   /** Replies with an error, after which EXEC will fail too. */
-  #reject(args: RespArgs, reply: ByteString): void {
+  #reject(bound: BoundCommand | null, args: RespArgs, reply: ByteString): void {
     const session = this.#session;
     const { transaction } = session;
-    const name = rejectedName(args.text(0));
+    if (session.hook !== null) this.#notifyRejected(bound, argvOf(args));
     if (transaction !== null) {
       transaction.hasError = true;
       const { rejected, queued } = transaction;
-      if (rejected.length < REJECTED_MAX) rejected.push({ name, after: queued.length });
+      if (rejected.length < REJECTED_MAX)
+        rejected.push({ name: rejectedName(args.text(0)), after: queued.length });
     }
-    this.#reportRejected(name);
-    session.connection.interceptor?.rejected(name);
     session.answer(reply);
+  }
+
+  /** Discards the transaction of an invalid EXEC. */
+  #abort(bound: BoundCommand, args: RespArgs, misuse: string): void {
+    this.#notifyRejected(bound, argvOf(args));
+    this.#session.answer(abort(this.#session, misuse));
   }
 
   /** Returns the error reply if the command cannot be queued. */
@@ -212,7 +196,7 @@ export class RespDispatcher implements RespSink {
       }
     }
     if (reply === null) return;
-    if (reply.startsWith('-')) this.#reportRejected(bound.spec.name);
+    if (reply.startsWith('-')) this.#notifyRejected(bound, argv);
     session.answer(reply);
   }
 
@@ -264,14 +248,6 @@ function argumentBytes(args: RespArgs): number {
   let bytes = 0;
   for (let at = 1; at < args.argc; at++) bytes += args.end(at) - args.start(at);
   return bytes;
-}
-
-/** Copies the arguments out of the parser's buffer. With `name` given, the first one need not be copied. */
-function argvOf(args: RespArgs, name: string = args.text(0)): ByteString[] {
-  const argv = new Array<ByteString>(args.argc);
-  argv[0] = name;
-  for (let at = 1; at < args.argc; at++) argv[at] = args.text(at);
-  return argv;
 }
 
 /** Redis is written in C, so an argument ends at its first NUL when an error message quotes it. */

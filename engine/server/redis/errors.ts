@@ -58,3 +58,8 @@ export function failureReplies(requestTimeoutMs: number): RespFailures {
     readLate: `-TRYAGAIN this node could not confirm the read ${after}: a majority is not responding, or this node is stalled\r\n`,
   };
 }
+
+/** Returns the name under which a rejected command is listed. A word that looks like no command may be a password. */
+export function rejectedName(word: ByteString): string {
+  return /^[a-z][a-z._]{0,23}$/i.test(word) ? word.toLowerCase() : 'unknown';
+}

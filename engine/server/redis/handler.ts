@@ -77,7 +77,7 @@ export class RespHandler implements ProtocolHandler {
     this.#continue();
   }
 
-  /** Like `pause` and `resume`, but independent of them. For a fault of the client's link. */
+  /** Like `pause` and `resume`, but independent of them. For a deferred command. */
   setSuspended(isSuspended: boolean): void {
     this.#isSuspended = isSuspended;
     if (isSuspended) this.#connection.holdInput(true);

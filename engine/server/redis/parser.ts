@@ -31,6 +31,14 @@ export interface RespArgs {
   readonly requestBytes: number;
 }
 
+/** Copies the arguments out of the parser's buffer. With `name` given, the first one need not be copied. */
+export function argvOf(args: RespArgs, name: string = args.text(0)): ByteString[] {
+  const argv = new Array<ByteString>(args.argc);
+  argv[0] = name;
+  for (let at = 1; at < args.argc; at++) argv[at] = args.text(at);
+  return argv;
+}
+
 /** Returns a command that stays valid when the parser is used again. */
 export function keptArgs(argv: readonly ByteString[], requestBytes: number): RespArgs {
   const offsets = [0];

@@ -30,6 +30,7 @@ export class RespServer {
   }
 
   disconnected(connection: ClientConnection): void {
+    this.#sessions.get(connection)?.disconnected();
     this.#sessions.delete(connection);
   }
 

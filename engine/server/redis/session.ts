@@ -15,16 +15,10 @@ import type { RespCommandSpec } from '../../protocol/redis/command-table.ts';
 import { entryBytes } from '../../raft/log.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
+import type { ConnectionHook } from '../requests/connection-hook.ts';
 import { OwedReplies } from '../requests/pending-replies.ts';
 import { replyBytesOf, valueBytesWritten } from '../requests/reply-size.ts';
-import type { ConnectionReports } from '../requests/request-reporter.ts';
-import type {
-  ReadServe,
-  Requester,
-  RequestFailure,
-  WriteProgress,
-  WriteReply,
-} from '../requests/requester.ts';
+import type { ReadServe, Requester, RequestFailure, WriteReply } from '../requests/requester.ts';
 import { amplifies, growthBytesOf } from './growth-gate.ts';
 import type { RespHandler } from './handler.ts';
 import type { RespNode } from './node.ts';
@@ -220,12 +214,8 @@ export class RespSession implements Requester {
     return this.connection.closed;
   }
 
-  get reports(): ConnectionReports | null {
-    return this.connection.reports;
-  }
-
-  get progress(): WriteProgress | null {
-    return this.connection.progress;
+  get hook(): ConnectionHook | null {
+    return this.connection.hook;
   }
 
   get inputEnded(): boolean {
@@ -243,7 +233,6 @@ export class RespSession implements Requester {
   reserve(requestBytes: number): number {
     this.owed.asked();
     const slot = this.connection.reserve(requestBytes);
-    this.connection.reports?.reserved(slot);
     if (this.replies !== 'on') this.#unwanted.add(slot);
     if (this.replies === 'skipNext') this.replies = 'on';
     return slot;
@@ -359,7 +348,6 @@ export class RespSession implements Requester {
     this.handler.pause();
     growth.wait(() => {
       this.#waitsAtGate = false;
-      if (this.closed) return;
       enqueue();
       this.#goOn();
     });
@@ -382,6 +370,13 @@ export class RespSession implements Requester {
   drained(): void {
     this.node.queue.reads.hasRoom(this);
     if (this.#waitsForRoom) this.#goOn();
+  }
+
+  /** Executes the command that waited for earlier replies, because those no longer need room. */
+  disconnected(): void {
+    const held = this.#held;
+    this.#held = null;
+    if (held !== null) this.node.clock.soon(held);
   }
 
   #goOn(): void {

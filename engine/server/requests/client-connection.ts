@@ -10,13 +10,11 @@ import {
   type ProtocolHandler,
   recognizeProtocol,
 } from './client-protocol.ts';
+import type { ConnectionHook } from './connection-hook.ts';
 import { Inflow, joined } from './inflow.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
 import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
-import type { RequestInterceptor } from './request-interceptor.ts';
-import type { ConnectionReports } from './request-reporter.ts';
-import type { WriteProgress } from './requester.ts';
 
 /** Why this side closed a connection that the client had not ended. */
 export type CutReason = 'slowReader' | 'memory' | 'protocolError' | 'shutdown';
@@ -29,6 +27,8 @@ export interface ConnectionHost {
   readonly readingTime: ReadingTime;
   /** Of all connections together. */
   readonly heldBytes: number;
+  /** Returns the hook of a new connection, if the node has hooks. */
+  createHook?: ((connection: ClientConnection, socket: ByteStream) => ConnectionHook) | undefined;
   /** The protocol is known. Returns null when the stream is to be handed to `released`. */
   recognized(connection: ClientConnection, protocol: ClientProtocol): ProtocolHandler | null;
   /** Takes over the stream: it is paused, has no listeners, and the bytes that were read are put back. */
@@ -59,22 +59,11 @@ export class ClientConnection implements GatedConnection {
   onDrained: (() => void) | null = null;
   /** The name that the client has given itself in either protocol, or an empty string. */
   name = '';
-  /** Null if the node reports no requests, or if the client is the app without a name. */
-  reports: ConnectionReports | null = null;
-  /** Null if the node has no faults of a client's link, or if the client is the app without a name. */
-  interceptor: RequestInterceptor | null = null;
-  /** Set while a sweep follows the connection's write. */
-  progress: WriteProgress | null = null;
+  /** Null if the node has no hooks, or if the client is the app without a name. */
+  hook: ConnectionHook | null;
   #isFromApp = false;
-  /** The slot of the first request of the latest read from the stream. */
-  #firstSlotOfRead = 0;
-  /** The replies from this slot on are discarded. */
-  #withheldFrom: number | null = null;
-  /** The replies from this slot on, which are those to the latest read, wait until all of them are ready. */
-  #groupedFrom: number | null = null;
-  /** The next bytes are the rest of the latest read. */
-  #isReadUnfinished = false;
-  #waiters: { slot: number; run(): void }[] = [];
+  readonly #socket: ByteStream;
+  /** The socket, or the hook's stream around it. */
   readonly #stream: ByteStream;
   readonly #inflow: Inflow;
   readonly #host: ConnectionHost;
@@ -109,8 +98,11 @@ export class ClientConnection implements GatedConnection {
   readonly #onError = (): void => {};
   readonly #onClose = (): void => this.#markClosed();
 
-  constructor(host: ConnectionHost, stream: ByteStream, id: number) {
+  constructor(host: ConnectionHost, socket: ByteStream, id: number) {
     this.#host = host;
+    this.#socket = socket;
+    this.hook = host.createHook?.(this, socket) ?? null;
+    const stream = this.hook?.stream ?? socket;
     this.#stream = stream;
     this.id = id;
     this.remoteAddress = `${stream.remoteAddress ?? ''}:${stream.remotePort ?? 0}`;
@@ -142,13 +134,13 @@ export class ClientConnection implements GatedConnection {
 
   /**
    * Notes that the client has identified itself as the app that manages the node. A connection that already has a name
-   * belongs to a named client of the console, whose requests are reported and can be struck by faults.
+   * belongs to a named client of the console, and keeps its hook.
    */
   markAsApp(): void {
     this.#isFromApp = true;
     if (this.name !== '') return;
-    this.reports = null;
-    this.interceptor = null;
+    this.hook?.detached();
+    this.hook = null;
   }
 
   get closed(): boolean {
@@ -209,6 +201,16 @@ export class ClientConnection implements GatedConnection {
     return this.#inflow.keptBytes < limits.replyBytesMax && heldBytes < limits.heldBytesMax / 2;
   }
 
+  /** Whether the protocol has received requests that it cannot execute yet. */
+  get isInputHeld(): boolean {
+    return this.#held;
+  }
+
+  /** The slot of the oldest reply that is not written yet. */
+  get unwrittenSlot(): number {
+    return this.#ring.next;
+  }
+
   /** The slot that the next call of `reserve` returns. */
   get nextSlot(): number {
     return this.#ring.end;
@@ -219,16 +221,18 @@ export class ClientConnection implements GatedConnection {
     return this.#ring.reserve(requestBytes);
   }
 
+  /** Stops counting the memory of the request in the slot. */
+  disown(slot: number): void {
+    this.#ring.disown(slot);
+  }
+
   /** Once for each reserved slot, in any order. The reply includes the end of its line. Ignored after the close. */
   reply(slot: number, given: string | Uint8Array): void {
-    this.reports?.replied(slot, given);
-    if (this.#closed) {
-      this.#runWaiters(slot);
-      return;
-    }
     // The ring and the socket count the length of a string, so text is encoded first.
     const reply =
       typeof given === 'string' && this.replyEncoding === 'utf8' ? byteStringFromText(given) : given;
+    this.hook?.replied(slot, reply);
+    if (this.#closed) return;
     this.#ring.fill(slot, reply);
     // Also when an earlier reply is missing: the request takes no more memory, and others may be read.
     this.#askForFlush();
@@ -252,8 +256,7 @@ export class ClientConnection implements GatedConnection {
   flush(): void {
     this.#flushAsked = false;
     if (this.#closed) return;
-    if (this.#groupedFrom !== null && this.#isGroupReady()) this.#groupFrom(null);
-    const chunks = this.#ring.take(this.#withheldFrom ?? this.#groupedFrom ?? this.#ring.end);
+    const chunks = this.#ring.take();
     if (chunks.length === 1) {
       this.#write(chunks[0] as Reply);
     } else if (chunks.length > 1) {
@@ -261,57 +264,10 @@ export class ClientConnection implements GatedConnection {
       for (const chunk of chunks) this.#write(chunk);
       this.#stream.uncork();
     }
-    this.reports?.flushed();
-    if (this.#withheldFrom !== null && this.#ring.next >= this.#withheldFrom) this.#ring.take();
-    if (this.#waiters.length > 0) this.#runWaiters(this.#ring.firstMissing - 1);
+    this.hook?.flushed();
     const hasRequests = this.#held && !this.#discarding;
     if (this.#inputEnded && this.#ring.outstanding === 0 && !hasRequests) this.#finish();
     this.#updateFlow();
-  }
-
-  /** Large replies do not wait, because later requests wait for room. */
-  #isGroupReady(): boolean {
-    if (this.#ring.replyBytes > this.#host.limits.replyBytesPauseMax / 2) return true;
-    const hasRequests = (this.#held || this.#isReadUnfinished) && !this.#discarding;
-    return !hasRequests && this.#ring.firstMissing === this.#ring.end;
-  }
-
-  #groupFrom(slot: number | null): void {
-    if (slot === this.#groupedFrom || this.#withheldFrom !== null) return;
-    this.#groupedFrom = slot;
-    this.reports?.withhold(slot ?? Number.POSITIVE_INFINITY);
-    this.reports?.flush();
-  }
-
-  /** Calls `run` when the requests up to the slot have their results, and the replies that may leave are written. */
-  whenAnswered(slot: number, run: () => void): void {
-    this.#waiters.push({ slot, run });
-    this.#askForFlush();
-  }
-
-  #runWaiters(lastSlot: number): void {
-    if (this.#waiters.length === 0) return;
-    const due = this.#waiters.filter(({ slot }) => slot <= lastSlot);
-    this.#waiters = this.#waiters.filter(({ slot }) => slot > lastSlot);
-    for (const { run } of due) run();
-  }
-
-  /** Discards the unsent replies to all requests of the latest read, such as those to MULTI, and to all later requests. */
-  withholdReplies(): void {
-    this.#withheldFrom ??= Math.max(this.#firstSlotOfRead, this.#ring.next);
-    this.reports?.withhold(this.#withheldFrom);
-  }
-
-  /** Withholds replies, reads no further request, and closes when the requests up to the slot have their results. */
-  sever(lastSlot: number): void {
-    this.withholdReplies();
-    this.#discardInput();
-    this.whenAnswered(lastSlot, () => {
-      this.#markClosed();
-      this.reports?.flush();
-      this.#stream.destroySoon();
-      this.clock.after(LINGER_MS, () => this.#stream.destroy());
-    });
   }
 
   /** While true, nothing is read from the client. */
@@ -319,7 +275,7 @@ export class ClientConnection implements GatedConnection {
     this.#held = held;
     this.#updateFlow();
     // The client may have ended its side meanwhile: then the connection is closed after the last reply.
-    if (!held && (this.#inputEnded || this.#groupedFrom !== null)) this.#askForFlush();
+    if (!held && (this.#inputEnded || this.hook !== null)) this.#askForFlush();
   }
 
   /** While the input is held, keeps the bytes that arrive, so that a close behind them is noticed. */
@@ -332,19 +288,14 @@ export class ClientConnection implements GatedConnection {
     // Also after the client has ended its side: what the protocol still holds is not waited for.
     if (this.#discarding || this.#closed) return;
     this.#inputEnded = true;
-    this.#discardInput();
-    this.#askForFlush();
-  }
-
-  #discardInput(): void {
     this.#discarding = true;
     this.#host.gate.forget(this);
     this.#inflow.resume();
+    this.#askForFlush();
   }
 
   /** Sends the replies that are ready, then closes without waiting for the others. */
   close(): void {
-    this.#groupFrom(null);
     this.flush();
     this.#stream.destroySoon();
   }
@@ -359,8 +310,6 @@ export class ClientConnection implements GatedConnection {
     const whole = this.#handler === null ? this.#recognize(bytes) : bytes;
     if (whole === null) return;
     const { clock, readingTime } = this.#host;
-    if (!this.#isReadUnfinished) this.#beginRead();
-    this.#isReadUnfinished = false;
     for (let at = 0; at < whole.length && !this.#discarding && !this.#closed; at += PIECE_BYTES) {
       if (readingTime.isUp) {
         this.#putOff(whole.subarray(at), at > 0);
@@ -370,14 +319,7 @@ export class ClientConnection implements GatedConnection {
       this.#handler?.onBytes(whole.length <= PIECE_BYTES ? whole : whole.subarray(at, at + PIECE_BYTES));
       readingTime.spend(clock.now() - startedAt);
     }
-    if (this.#groupedFrom !== null) this.#askForFlush();
     this.#updateFlow();
-  }
-
-  #beginRead(): void {
-    this.#firstSlotOfRead = this.#ring.end;
-    if (this.#groupedFrom !== null) this.#askForFlush();
-    this.#groupFrom(this.interceptor?.isIsolating ? this.#firstSlotOfRead : null);
   }
 
   /** All bytes so far, once they tell a protocol that has a handler here; else null. */
@@ -395,7 +337,6 @@ export class ClientConnection implements GatedConnection {
 
   #putOff(bytes: Uint8Array, wasServed: boolean): void {
     this.#isPutOff = true;
-    this.#isReadUnfinished = true;
     this.#inflow.putBack(bytes);
     this.#host.readingTime.wait(() => {
       this.#isPutOff = false;
@@ -413,7 +354,7 @@ export class ClientConnection implements GatedConnection {
   #noteClientEnd(): void {
     if (this.hasClientEnded) return;
     this.hasClientEnded = true;
-    this.reports?.clientEnded();
+    this.hook?.clientEnded();
   }
 
   #write(reply: Reply): void {
@@ -446,7 +387,7 @@ export class ClientConnection implements GatedConnection {
       this.#gatedBytes = gatedBytes;
       this.#host.gate.requestBytesChanged(deltaBytes);
     }
-    const keptBytes = (this.#handler?.keptBytes ?? 0) + this.#inflow.keptBytes;
+    const keptBytes = (this.#handler?.keptBytes ?? 0) + this.#inflow.keptBytes + (this.hook?.heldBytes ?? 0);
     const heldBytes = replyBytes + requestBytes + this.bufferedBytes + keptBytes;
     if (heldBytes !== this.#heldBytes) {
       const deltaBytes = heldBytes - this.#heldBytes;
@@ -455,9 +396,7 @@ export class ClientConnection implements GatedConnection {
       if (this.#closed) return;
     }
     if (this.#discarding) return;
-    // Grouped replies wait for the rest of their read, so their number must not keep it from being read.
-    const awaitsRest = this.#groupedFrom !== null && this.#isReadUnfinished;
-    const outstanding = awaitsRest ? 0 : this.#ring.outstanding;
+    const { outstanding } = this.#ring;
     const isAdmitted = this.#isAdmitted(requestBytes);
     if (this.#inflow.isPaused) {
       // Goes on at half of each limit, so that a busy client does not stop and start with every request.
@@ -499,7 +438,7 @@ export class ClientConnection implements GatedConnection {
     stream.pause();
     stream.unshift(bytes);
     this.#markClosed();
-    this.#host.released(stream);
+    this.#host.released(this.#socket);
   }
 
   #readsWell(): void {
@@ -510,7 +449,7 @@ export class ClientConnection implements GatedConnection {
   #markClosed(): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.reports?.closed();
+    this.hook?.closed();
     this.#inflow.detach();
     this.#readsWell();
     this.#host.gate.requestBytesChanged(-this.#gatedBytes);

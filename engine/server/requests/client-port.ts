@@ -9,8 +9,6 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
 import { InputGate } from './input-gate.ts';
 import { ReadingTime } from './reading-time.ts';
-import type { RequestInterceptor } from './request-interceptor.ts';
-import { ConnectionReports, type RequestReporter } from './request-reporter.ts';
 
 /** So many connections past the limit are kept open, so long, to learn their protocol. */
 const TURNED_AWAY_MAX = 32;
@@ -20,10 +18,6 @@ export interface ClientPortOptions {
   clock: Clock;
   log: Logger;
   limits?: Partial<ClientLimits> | undefined;
-  /** Absent if the node reports no requests. */
-  reporter?: RequestReporter | undefined;
-  /** Absent if no parent can arm the faults of a client's link. */
-  interceptor?: RequestInterceptor | undefined;
   /** Serves the connection from now on. */
   serve(connection: ClientConnection, protocol: 'jsonLines' | 'resp'): ProtocolHandler;
   /** Serves the stream. It is paused, and the bytes that were read are put back. */
@@ -57,6 +51,7 @@ export class ClientPort implements ConnectionHost {
   readonly clock: Clock;
   readonly gate: InputGate;
   readonly readingTime: ReadingTime;
+  createHook: ConnectionHost['createHook'];
   readonly #options: ClientPortOptions;
   readonly #connections = new Set<ClientConnection>();
   readonly #httpStreams = new Set<ByteStream>();
@@ -121,11 +116,7 @@ export class ClientPort implements ConnectionHost {
     }
     this.#acceptedTotal++;
     this.#hasAccepted = true;
-    const connection = new ClientConnection(this, stream, this.#nextId++);
-    const { reporter, interceptor = null } = this.#options;
-    connection.interceptor = interceptor;
-    if (reporter !== undefined) connection.reports = new ConnectionReports(reporter, connection);
-    this.#connections.add(connection);
+    this.#connections.add(new ClientConnection(this, stream, this.#nextId++));
   }
 
   /**
@@ -157,7 +148,6 @@ export class ClientPort implements ConnectionHost {
   /** Writes all replies that are ready. Runs by itself in the next turn; call it to write them earlier. */
   flush(): void {
     this.#isFlushExpected = false;
-    this.#options.reporter?.flush();
     if (this.#toFlush.length === 0) return;
     const connections = this.#toFlush;
     this.#toFlush = [];

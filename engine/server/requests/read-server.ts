@@ -80,7 +80,7 @@ export class ReadServer {
     }
     const { counters, keyspace, raft, now } = this.#options;
     counters.readsTotal++;
-    client.reports?.update(slot, { read: lastAppliedEntry(raft) });
+    client.hook?.progressOf(slot)?.served(lastAppliedEntry(raft));
     const startedAt = now();
     const reply = serve(keyspace, client, context);
     client.reply(slot, reply);

@@ -29,13 +29,6 @@ export class ReplyRing {
     return this.#tail;
   }
 
-  /** The oldest slot that has no reply, or `end`. */
-  get firstMissing(): number {
-    let slot = this.#head;
-    while (slot < this.#tail && typeof this.#slots[slot & (this.#slots.length - 1)] !== 'number') slot++;
-    return slot;
-  }
-
   /** Reserved and not yet taken. */
   get outstanding(): number {
     return this.#tail - this.#head;
@@ -58,6 +51,13 @@ export class ReplyRing {
     return this.#tail++;
   }
 
+  /** Stops counting the size of the request in a slot that has no reply. */
+  disown(slot: number): void {
+    const at = slot & (this.#slots.length - 1);
+    this.#requestBytes -= this.#slots[at] as number;
+    this.#slots[at] = 0;
+  }
+
   /** Throws for a slot that waits for no reply. */
   fill(slot: number, reply: Reply): void {
     const at = slot & (this.#slots.length - 1);
@@ -70,13 +70,13 @@ export class ReplyRing {
     this.#replyBytes += reply.length;
   }
 
-  /** Takes all replies up to the first one that is missing, or to the slot `end`. Neighbouring short strings are joined. */
-  take(end = this.#tail): Reply[] {
+  /** Takes all replies up to the first one that is missing. Neighbouring short strings are joined. */
+  take(): Reply[] {
     const slots = this.#slots;
     const mask = slots.length - 1;
     const chunks: Reply[] = [];
     let text = '';
-    for (; this.#head < end; this.#head++) {
+    for (; this.#head < this.#tail; this.#head++) {
       const reply = slots[this.#head & mask];
       if (reply === undefined || typeof reply === 'number') break;
       slots[this.#head & mask] = undefined;

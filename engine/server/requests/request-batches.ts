@@ -47,7 +47,7 @@ export interface WriteBatch {
   readsFirst: number;
   /** Reads to be served right after the entry at their offset is applied. Offsets rise. [R7] */
   reads: (ReadColumns & { offsets: number[]; served: number }) | null;
-  /** The writes whose log positions are reported: those with a trace ID, and those of a connection with `reports`. */
+  /** The writes whose log positions are reported: those with a trace ID, and those whose progress a hook receives. */
   traced: { traceId: number | undefined; offset: number }[] | null;
 }
 

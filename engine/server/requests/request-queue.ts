@@ -20,6 +20,7 @@ import type { ProposedState, ReadState } from '../../raft/ready.ts';
 import { type Entry, EntryKind } from '../../raft/types.ts';
 import type { ClientCounters } from './client-counters.ts';
 import type { ClusterTime } from './cluster-time.ts';
+import type { RequestProgress } from './connection-hook.ts';
 import { ReadRounds, serveAt } from './read-rounds.ts';
 import { ReadServer } from './read-server.ts';
 import {
@@ -59,6 +60,10 @@ export interface RequestQueueOptions {
  * request of up to 64 KiB, and the writes of one that has reset its connection count for no connection any more. [L7]
  */
 const PENDING_BYTES_MAX = 128 * 1024 * 1024;
+
+function progressAt({ clients, slots }: WriteBatch, offset: number): RequestProgress | undefined {
+  return clients[offset]?.hook?.progressOf(slots[offset] as number);
+}
 
 export class RequestQueue {
   readonly reads: ReadServer;
@@ -130,7 +135,7 @@ export class RequestQueue {
     if (bytes > batch.entryBytesMax) batch.entryBytesMax = bytes;
     batch.isStamped &&= this.#options.raft.role === 'leader';
     batch.isBehindReads ||= client.readsWaiting > 0;
-    if (traceId !== undefined || client.reports || client.progress) {
+    if (traceId !== undefined || client.hook?.progressOf(slot) !== undefined) {
       batch.traced ??= [];
       batch.traced.push({ traceId, offset: batch.entries.length });
     }
@@ -246,7 +251,7 @@ export class RequestQueue {
 
   #forwarded(batch: WriteBatch): void {
     this.#passedOn = batch;
-    for (const { offset } of batch.traced ?? []) batch.clients[offset]?.progress?.forwarded(offset);
+    for (const { offset } of batch.traced ?? []) progressAt(batch, offset)?.forwarded(offset);
   }
 
   /** The entries of the batch are in the log, from `firstIndex` on. */
@@ -259,10 +264,8 @@ export class RequestQueue {
     const { raft, onTraced } = this.#options;
     const { voters } = raft.configuration;
     for (const { traceId, offset } of batch.traced) {
-      const index = at.firstIndex + offset;
-      const entry = { index, term: at.term };
-      batch.clients[offset]?.reports?.update(batch.slots[offset] as number, { entry });
-      batch.clients[offset]?.progress?.appended(index);
+      const entry = { index: at.firstIndex + offset, term: at.term };
+      progressAt(batch, offset)?.appended(entry);
       if (traceId !== undefined)
         onTraced({ type: 'writeAccepted', traceId, ...entry, leaderId: raft.leaderId, voters });
     }
@@ -367,10 +370,10 @@ export class RequestQueue {
     const client = batch.clients[offset] as Requester;
     batch.applied = offset + 1;
     client.writesWaiting--;
-    client.reports?.update(batch.slots[offset] as number, {
-      applied: { resultIndex: result.index, isUnchanged: this.#options.keyspace.revision < index },
+    progressAt(batch, offset)?.applied({
+      resultIndex: result.index,
+      changedKeys: this.#options.keyspace.keysChangedBy(index),
     });
-    client.progress?.applied(index);
     this.#acknowledge(batch, offset, client, result);
     if (batch.reads !== null) this.#serveBehind(batch.reads, offset);
     if (offset === batch.entries.length - 1) this.#writes.shift();

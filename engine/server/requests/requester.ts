@@ -3,7 +3,7 @@
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { OperationObserver } from '../../kv/transaction.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
-import type { ConnectionReports } from './request-reporter.ts';
+import type { ConnectionHook } from './connection-hook.ts';
 
 /** Why a request failed. After `writeLost` and `writeLate`, the write may have been applied or may be applied later. */
 export type RequestFailure =
@@ -17,21 +17,10 @@ export type RequestFailure =
   | 'readLost'
   | 'readLate';
 
-/** Follows the only write that a connection has in flight. */
-export interface WriteProgress {
-  /** This follower sends the write to the leader, at this offset in its message. */
-  forwarded(offset: number): void;
-  appended(index: number): void;
-  /** Called before the reply is made. */
-  applied(index: number): void;
-}
-
 /** One connection. The `context` of a request is what its reply needs to know about it. */
 export interface Requester {
   readonly closed: boolean;
-  /** Receives the log position and the result of each write, if the connection's requests are reported. */
-  readonly reports?: ConnectionReports | null | undefined;
-  readonly progress?: WriteProgress | null | undefined;
+  readonly hook?: Pick<ConnectionHook, 'progressOf'> | null | undefined;
   /** False: the client reads its replies too slowly, or many wait for an earlier one. The read is postponed then. */
   hasRoomFor(slot: number): boolean;
   /** Unanswered writes. This and the next two are counted by the queue. */

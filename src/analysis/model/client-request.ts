@@ -3,6 +3,7 @@
 
 import type {
   ReplySummary,
+  ReportedChanges,
   RequestFault,
   RequestSummary,
 } from '../../../engine/protocol/control/request-report.ts';
@@ -25,6 +26,8 @@ export interface ClientRequest extends RequestSummary {
   read?: { index: number; term: number };
   /** The earliest reported time at which a node knew that `entry`, or the entry of `read`, was committed. */
   committedAt?: number;
+  /** Present once the entry was applied, unless it only repeated a result. Recordings before 0.15.0 lack it. */
+  changedKeys?: ReportedChanges;
   /** The entry was applied and changed no key. */
   isUnchanged?: true;
   /** The client's session had applied this write as an earlier entry, so the node only repeated that result. */

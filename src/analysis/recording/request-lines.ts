@@ -60,6 +60,7 @@ export const isClientRequest = shape({
   read: oneOf(shape({ index: integer, term: integer }), undefined),
   clientEndedAt: oneOf(time, undefined),
   committedAt: oneOf(time, undefined),
+  changedKeys: oneOf(listOf(text), 'all', undefined),
   isUnchanged: flag,
   appliedAs: oneOf(integer, undefined),
   reply: oneOf(shape({ at: time, kind: replyKind, text, isAfterClose: flag }), undefined),

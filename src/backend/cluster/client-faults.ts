@@ -28,7 +28,7 @@ interface ClientFaultParts {
   onRemark(text: string): void;
 }
 
-export interface StruckRequest extends Omit<TriggerStrike, 'triggerId'> {
+export interface StruckRequest extends Omit<TriggerStrike, 'triggerId' | 'declined'> {
   /** The node that received the request. */
   node: NodeId;
 }
@@ -107,11 +107,15 @@ export class ClientFaults {
     else this.#sweepActionId = actions.record({ kind: 'clientFault', nodeIds, fault });
   }
 
-  #takeTriggerStrike(node: NodeId, { triggerId, ...strike }: TriggerStrike): void {
+  #takeTriggerStrike(node: NodeId, { triggerId, declined, ...strike }: TriggerStrike): void {
     const armed = this.#armed.get(triggerId);
     if (armed === undefined) {
       // The node was unresponsive while the fault was disarmed, and must not keep the request.
       void this.#releaseOn(node, triggerId);
+      return;
+    }
+    if (declined !== undefined) {
+      this.#abandon(triggerId, `n${node} executed the request instead: ${declined}`);
       return;
     }
     this.#forget(armed);

@@ -2,6 +2,8 @@
 
 import { byteStringFromText } from '../../../engine/protocol/bytes/byte-string.ts';
 import type {
+  CountedTrigger,
+  KeySelection,
   KillToken,
   KillTrigger,
   SeenWrite,
@@ -34,12 +36,7 @@ export type KillOutcome = SeenWrites &
     | { hasFired: false /** Why the trigger was disarmed. */; reason: string }
   );
 
-interface ArmOptions {
-  /** A heal does not disarm the kill, so the writes after it count too. */
-  survivesHeal?: boolean;
-}
-
-interface Armed extends ArmOptions {
+interface Armed {
   trigger: KillTrigger;
   token: KillToken;
   end(outcome: KillOutcome): void;
@@ -63,8 +60,8 @@ export class KillPoints {
   }
 
   /** Replaces an armed kill. Resolves when it is armed. */
-  async arm(request: KillRequest, options: ArmOptions = {}): Promise<ArmedKill> {
-    const { outcome } = await this.#arm(request, options);
+  async arm(request: KillRequest): Promise<ArmedKill> {
+    const { outcome } = await this.#arm((tokenPath) => triggerOf(request, tokenPath));
     const text = armedText(request);
     this.#parts.onRemark(text);
     const killed = outcome.then((ended) => {
@@ -80,21 +77,17 @@ export class KillPoints {
 
   /** Replaces an armed kill with a run of a sweep, whose outcome has the journal. Without a target, nothing is struck. */
   armSweep(selection: WriteSelection, target: SweepTarget | null): Promise<Pick<ArmedKill, 'outcome'>> {
-    const never: KillRequest = { ...selection, point: 'before-replication', nth: Infinity };
-    return this.#arm(never, { survivesHeal: true, sweep: { target } });
+    return this.#arm((tokenPath) => ({ target, keys: keysOf(selection), tokenPath }));
   }
 
-  async #arm(
-    request: KillRequest,
-    options: ArmOptions & Pick<KillTrigger, 'sweep'>,
-  ): Promise<Pick<ArmedKill, 'outcome'>> {
+  async #arm(createTrigger: (tokenPath: string) => KillTrigger): Promise<Pick<ArmedKill, 'outcome'>> {
     this.disarm('another kill was armed');
     const dying = this.dyingNode();
-    if (dying !== undefined) return dying.gone().then(() => this.#arm(request, options));
+    if (dying !== undefined) return dying.gone().then(() => this.#arm(createTrigger));
     const token = this.#parts.createToken();
-    const trigger = { ...triggerOf(request, token), sweep: options.sweep };
+    const trigger = createTrigger(token.path);
     const outcome = new Promise<KillOutcome>((end) => {
-      this.#armed = { ...options, trigger, token, end };
+      this.#armed = { trigger, token, end };
     });
     await this.#send(trigger).catch((error: Error) => {
       this.disarm(error.message);
@@ -117,9 +110,9 @@ export class KillPoints {
     this.#end((seen) => ({ ...seen, hasFired: false, reason }));
   }
 
-  /** Disarms the kill, unless it was armed to survive a heal. */
+  /** Disarms a kill. A sweep stays armed, so that the writes after the heal count too. */
   heal(): void {
-    if (!this.#armed?.survivesHeal) this.disarm('the cluster was healed');
+    if (this.#armed !== null && !('target' in this.#armed.trigger)) this.disarm('the cluster was healed');
   }
 
   /** Arms a node that has started, and completes the kill when a node has exited at the kill point. */
@@ -133,6 +126,8 @@ export class KillPoints {
     } else if (state === 'running' && node.status === null) {
       // A node that has run before is armed already, and must keep the entry that it has matched.
       node.armKill(this.#armed.trigger).catch(() => undefined);
+    } else if (state !== 'running') {
+      this.#armed.token.record({ type: 'unavailable', node: nodeId });
     }
   }
 
@@ -150,9 +145,13 @@ export class KillPoints {
   }
 }
 
+function keysOf({ key = null, prefix = '' }: WriteSelection): KeySelection {
+  return key === null ? { prefix: byteStringFromText(prefix) } : { only: byteStringFromText(key) };
+}
+
 /** The app's own keys count only if the key or the prefix names them. */
-function triggerOf({ point, key = null, prefix = '', nth = 1 }: KillRequest, token: KillToken): KillTrigger {
-  const keys = key === null ? { prefix: byteStringFromText(prefix) } : { only: byteStringFromText(key) };
+function triggerOf(request: KillRequest, tokenPath: string): CountedTrigger {
+  const { point, key, prefix = '', nth = 1 } = request;
   const ignoredPrefix = (key ?? prefix).startsWith(APP_KEY_PREFIX) ? null : APP_KEY_PREFIX;
-  return { point, keys, ignoredPrefix, nth, tokenPath: token.path };
+  return { point, keys: keysOf(request), ignoredPrefix, nth, tokenPath };
 }

@@ -27,7 +27,8 @@ export async function answerStaleGet(
   const { node, index } = result.receipt;
   const byAddress = view().nodes.find(({ process }) => process.clientAddress === node);
   const nodeId = result.receipt.nodeId ?? byAddress?.process.nodeId ?? null;
-  const missed = index !== null && index < writeIndex ? '; a newer value had been acknowledged' : '';
+  const missed =
+    index !== null && index < writeIndex ? '; a later write of this key had been acknowledged' : '';
   const line: ConsoleLine = {
     ...resultLine(result, shownValue, operation),
     suffix: ` (stale read from ${nodeId === null ? node : `n${nodeId}`}${missed})`,

@@ -56,7 +56,7 @@ export class LiveJudge {
   readonly #observer: Observer = {
     attempted: (attempt) => this.#writes?.step({ type: 'attempt', ...attempt }),
     answered: (operation, receipt, keys) => this.#answered(operation, receipt, keys),
-    changed: (command, keys, index) => this.acknowledged.add(command, keys, index),
+    changed: (keys, index) => this.acknowledged.add(keys, index),
     ended: (operation) => {
       this.#operations.add(operation);
       this.#tellSoon();

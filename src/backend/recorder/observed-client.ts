@@ -52,7 +52,7 @@ export interface Observer {
   /** `keys` are the text keys that the operation wrote. */
   answered: (operation: AnsweredOperation, receipt: Receipt, keys: readonly string[]) => void;
   /** Called for each acknowledged operation that has changed keys, also inside a transaction. */
-  changed?: (command: string, keys: readonly string[], index: number) => void;
+  changed?: (keys: readonly string[], index: number) => void;
   ended: (operation: EndedOperation) => void;
 }
 
@@ -131,9 +131,8 @@ function observedMethod(
         keys,
       );
       if (name === 'txn')
-        for (const each of appliedOperations(parameters[0], answer))
-          changed?.(each.command, changedKeys(each), index);
-      else if (report && isApplied(answer)) changed?.(of.what, keys, index);
+        for (const each of appliedOperations(parameters[0], answer)) changed?.(changedKeys(each), index);
+      else if (report && isApplied(answer)) changed?.(keys, index);
     }
     return answer;
   };

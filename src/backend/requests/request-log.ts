@@ -277,7 +277,8 @@ function withReport(known: ClientRequest, report: RequestReport, leadMs: number)
   if (entry !== undefined)
     changed.entry = { ...known.entry, ...entry, ...(applied && { fate: 'committed' }) };
   if (applied !== undefined && applied.resultIndex !== entry?.index) changed.appliedAs = applied.resultIndex;
-  else if (applied?.isUnchanged) changed.isUnchanged = true;
+  else if (applied !== undefined) changed.changedKeys = applied.changedKeys;
+  if (changed.changedKeys?.length === 0) changed.isUnchanged = true;
   if (read !== undefined) changed.read = read;
   if (report.clientEndedAt !== undefined) changed.clientEndedAt ??= report.clientEndedAt + leadMs;
   if (committedAt !== undefined)

@@ -1,37 +1,65 @@
-// The tokens of armed kills for nodes in memory. It is the counterpart of engine/node/control/kill-token.ts.
+// The tokens of armed faults for nodes in memory. It is the counterpart of engine/node/control/kill-token.ts.
 
-import type { TriggerTokens } from '../../../engine/protocol/control/client-fault.ts';
 import type { KillToken, SeenWrite, WriteTally } from '../../../engine/protocol/control/kill-point.ts';
+import type { JournalRecord, SweepJournal } from '../../../engine/protocol/control/sweep.ts';
 
-const ENDED: WriteTally = { count: () => 0, list: () => {} };
+interface Shared {
+  count: number;
+  inFlight: number;
+  listed: SeenWrite[];
+  journal: JournalRecord[];
+}
 
-export class MemoryKillTokens implements TriggerTokens {
-  readonly #tallies = new Map<string, WriteTally>();
+const ENDED: WriteTally = { count: () => 0, begin: () => 0, settle: () => {}, list: () => {} };
+
+export class MemoryKillTokens {
+  readonly #unclaimed = new Set<string>();
+  /** By token, until the parent takes its writes. */
+  readonly #shared = new Map<string, Shared>();
   #lastId = 0;
 
   create(): KillToken {
     const path = `kill-${++this.#lastId}`;
-    const listed: SeenWrite[] = [];
-    let count = 0;
-    this.#tallies.set(path, { count: () => ++count, list: (write) => void listed.push(write) });
+    const shared: Shared = { count: 0, inFlight: 0, listed: [], journal: [] };
+    this.#unclaimed.add(path);
+    this.#shared.set(path, shared);
     return {
       path,
-      revoke: () => void this.#tallies.delete(path),
+      revoke: () => void this.#unclaimed.delete(path),
       // The parent receives the exit of a node in memory before any client can notice it.
       isClaimedBy: () => false,
-      takeWrites: () => ({ count, listed }),
+      record: this.journalOf(path).append,
+      takeWrites: () => {
+        this.#shared.delete(path);
+        return { count: shared.count, listed: shared.listed, journal: shared.journal };
+      },
     };
   }
 
-  count(path: string): number {
-    return this.tallyOf(path).count();
-  }
-
   claim(path: string): boolean {
-    return this.#tallies.delete(path);
+    return this.#unclaimed.delete(path);
   }
 
   tallyOf(path: string): WriteTally {
-    return this.#tallies.get(path) ?? ENDED;
+    const shared = this.#shared.get(path);
+    if (shared === undefined) return ENDED;
+    return {
+      count: () => ++shared.count,
+      begin: () => ++shared.inFlight + shared.count,
+      settle: () => void shared.inFlight--,
+      list: (write) => void shared.listed.push(write),
+    };
+  }
+
+  journalOf(path: string): SweepJournal {
+    let readCount = 0;
+    return {
+      append: (record) => void this.#shared.get(path)?.journal.push(record),
+      readNew: () => {
+        const records = this.#shared.get(path)?.journal.slice(readCount) ?? [];
+        readCount += records.length;
+        return records;
+      },
+    };
   }
 }

@@ -1,9 +1,10 @@
 // One process of a node in memory, from its launch to its exit. It is the counterpart of engine/node/main.ts.
 
+import { installFaults } from '../../../engine/faults/install-faults.ts';
 import type { Clock } from '../../../engine/platform/clock.ts';
 import type { ProcessFacts } from '../../../engine/platform/process-facts.ts';
 import { ExitCode, type NodeMessage, type ParentMessage } from '../../../engine/protocol/control/control.ts';
-import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
+import type { FaultHost, KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import { type NodeConfig, parseNodeConfig } from '../../../engine/protocol/control/node-config.ts';
 import type { NodePlatform } from '../../../engine/replica/runtime/node-platform.ts';
 import type { NodeVariant } from '../../../engine/replica/runtime/node-variant.ts';
@@ -86,10 +87,7 @@ export class MemoryNode {
     this.#listener = listener;
     this.#process = new MemoryProcess(parts.scheduler, (error) => this.#crash(error));
     this.#clock = parts.clockOf(this.#process);
-    this.#protocol = new ParentProtocol(
-      (message) => this.#notify(() => listener.onMessage(message)),
-      this.#clock,
-    );
+    this.#protocol = new ParentProtocol((message) => this.#sendToParent(message), this.#clock);
     this.#notify(() => listener.onSpawned(SIMULATED_FACTS.pid));
     this.#process.post(() => {
       this.#withTime(this.#start(settings)).catch((error: unknown) =>
@@ -123,22 +121,37 @@ export class MemoryNode {
         ...this.#protocol.callbacks(stepping === true),
         fatal: (code, message) => this.#fail(code, message),
         log: { info: log, warn: log },
-        // A sandbox follows its own requests.
-        reportsRequests: config.reportRequests === true && stepping !== true,
-        triggerTokens: this.#parts.killTokens,
-        killPoints: {
-          tallyOf: (tokenPath) => this.#parts.killTokens.tallyOf(tokenPath),
-          kill: (_tokenPath, report) => {
-            this.#clock.after(KILL_DELAY_MS, () => this.#exit(null, 'SIGKILL', report));
-            return true;
-          },
-        },
+        extend: (node) =>
+          installFaults(node, {
+            host: this.#faultHost(),
+            send: (message) => this.#sendToParent(message),
+            // A sandbox follows its own requests.
+            reportsRequests: config.reportRequests === true && stepping !== true,
+          }),
       },
       platform: this.#platform(config),
       variant: this.#parts.variant,
     });
     this.#protocol.start(this.#node, SIMULATED_FACTS.pid);
     for (const request of this.#earlyRequests.splice(0)) this.send(request);
+  }
+
+  #faultHost(): FaultHost {
+    const { killTokens } = this.#parts;
+    return {
+      tallyOf: (tokenPath) => killTokens.tallyOf(tokenPath),
+      journalOf: (tokenPath) => killTokens.journalOf(tokenPath),
+      claim: (tokenPath) => killTokens.claim(tokenPath),
+      kill: (tokenPath, report) => {
+        if (!killTokens.claim(tokenPath)) return false;
+        this.#clock.after(KILL_DELAY_MS, () => this.#exit(null, 'SIGKILL', report));
+        return true;
+      },
+    };
+  }
+
+  #sendToParent(message: NodeMessage): void {
+    this.#notify(() => this.#listener.onMessage(message));
   }
 
   #platform(config: NodeConfig): NodePlatform {

@@ -1,6 +1,7 @@
 // Adapts `everyKillPoint` to a Playwright test: its steps, its timeout and its attachments.
 import { type TestInfo, test } from '@playwright/test';
 import type { KillPointBody, KillPointError } from '../every-kill-point-types.ts';
+import { missedText } from '../sweep-text.ts';
 import type { TestClusterOptions } from '../test-cluster.ts';
 import { everyKillPoint } from '../testing.ts';
 import { attach } from './attachments.ts';
@@ -24,11 +25,8 @@ export function killPointFixture(
       controls,
       ...options,
     });
-    const { passed, skipped } = summary;
-    if (skipped > 0) {
-      const description = `runsMax skipped ${skipped} of ${passed + skipped} runs`;
-      testInfo.annotations.push({ type: 'everyKillPoint', description });
-    }
+    if (summary.missed.length > 0)
+      testInfo.annotations.push({ type: 'everyKillPoint', description: missedText(summary.missed) });
     return summary;
   };
 }

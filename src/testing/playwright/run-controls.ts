@@ -29,6 +29,14 @@ export class RunControls implements RunnerControls {
     return this.#runTimeoutMs ?? this.#testTimeoutMs();
   }
 
+  /** Playwright stops its clock at `page.pause()` and in its debugger, but only a private field shows that. */
+  isPaused(): boolean {
+    const { _timeoutManager: manager }: { _timeoutManager?: { _ignoreTimeouts?: boolean } } = Object(
+      this.#testInfo,
+    );
+    return this.#runTimeoutMs === undefined && manager?._ignoreTimeouts === true;
+  }
+
   isSkipped(): boolean {
     return this.#testInfo.expectedStatus === 'skipped';
   }

@@ -51,13 +51,15 @@ test('the third test finds the double purchase and leaves a replay, until the re
 }) => {
   const before = await results(project);
   expect(before.map(({ status }) => status)).toEqual(['passed', 'passed', 'failed']);
-  expect(before[2].error.message).toContain('after-commit of write 1 of "ticket-shop": set seat:1');
+  expect(before[2].error.message).toContain(
+    'after-commit of write 1 of [set seat:1 (absent)] by "ticket-shop": set seat:1',
+  );
   expect(stripVTControlCharacters(before[2].error.cause.message)).toContain('You have seat 2. Sold: 2.');
   expect(before[2].steps.map(({ title, error }) => [title, error === undefined])).toEqual([
     ['Run without a fault', true],
     ['Run without a fault again', true],
-    ['Kill the leader at write 1 of "ticket-shop", before-replication', true],
-    ['Kill the leader at write 1 of "ticket-shop", after-commit', false],
+    ['Kill the leader at write 1 of [set seat:1 (absent)] by "ticket-shop", before-replication', true],
+    ['Kill the leader at write 1 of [set seat:1 (absent)] by "ticket-shop", after-commit', false],
   ]);
   expect(before[1].steps).toMatchObject([
     { title: 'cluster.kill()', steps: [{ title: expect.stringMatching(/^Affected n\d$/) }] },
@@ -109,6 +111,15 @@ test('sets its timeout in the body', ({ everyKillPoint }) => {
     test.setTimeout(100);
     await new Promise(() => {});
   });
+});
+test('pauses in the body', ({ page, everyKillPoint }) => {
+  const body = async (cluster) => {
+    test.setTimeout(2000);
+    await page.pause();
+    await new Promise((resolve) => setTimeout(resolve, 2500));
+    await cluster.client().incr('a');
+  };
+  return everyKillPoint(body, { only: { point: 'lose-reply', shape: 'incr a', nth: 1 } });
 });`;
 
 test("the fixtures follow the project's options, and report their failures", async ({ project }) => {
@@ -123,7 +134,7 @@ test("the fixtures follow the project's options, and report their failures", asy
   });
   await writeFile(join(project, 'reports.spec.mjs'), REPORTS_SPEC);
 
-  const [passed, failed, slow, skipped, limited, twoClusters] = await results(project, 'reports');
+  const [passed, failed, slow, skipped, limited, paused, twoClusters] = await results(project, 'reports');
   expect(passed).toMatchObject({ status: 'passed', attachments: [] });
   expect(failed.attachments.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['video', 'cluster-replay.html']),
@@ -133,4 +144,5 @@ test("the fixtures follow the project's options, and report their failures", asy
   expect(twoClusters.error.message).toContain('With the option quorumlabDesktop');
   expect(skipped).toMatchObject({ status: 'skipped', attachments: [] });
   expect(JSON.stringify(limited.errors)).toContain('The body did not finish within 100 ms');
+  expect(paused.status).toBe('passed');
 });

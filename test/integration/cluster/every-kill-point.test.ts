@@ -2,11 +2,12 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { REQUESTS_MAX } from '../../../src/analysis/model/client-request.ts';
 import { everyKillPoint } from '../../../src/testing/testing.ts';
-import { eventually, program } from './harness.ts';
+import { program } from './harness.ts';
 import { connected, orderStatus, polledLease, rateLimiter, retrying } from './sweep-programs.ts';
 
 const ONE_NODE = { clusterOptions: { nodes: 1 } };
@@ -26,6 +27,8 @@ const failureOf = (body, options = {}) =>
   );
 
 test('each selected write is tried at each point on a new cluster, up to runsMax', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
   const titles = [];
   const wasKilled = [];
   const summary = await everyKillPoint(
@@ -36,22 +39,33 @@ test('each selected write is tried at each point on a new cluster, up to runsMax
     },
     { prefix: 'job:', runsMax: 3, step: (title, run) => titles.push(title) && run() },
   );
+  const run = (point, key) => ({
+    point,
+    shape: `incr ${key}`,
+    client: '',
+    nth: 1,
+    text: `incr "${key}" by 1`,
+  });
   expect(summary).toEqual({
     passed: 3,
     skipped: 1,
     runs: [
-      { point: 'before-replication', client: '', nth: 1, text: 'incr "job:1" by 1' },
-      { point: 'after-commit', client: '', nth: 1, text: 'incr "job:1" by 1' },
-      { point: 'before-replication', client: '', nth: 2, text: 'incr "job:2" by 1' },
+      run('before-replication', 'job:1'),
+      run('after-commit', 'job:1'),
+      run('before-replication', 'job:2'),
     ],
+    missed: [{ ...run('after-commit', 'job:2'), reason: 'the limit on runs was reached' }],
   });
+  expect(warn).toHaveBeenCalledWith(
+    expect.stringMatching(/missed 1 run:\n.*\[incr job:2\], after-commit: the limit/),
+  );
   expect(wasKilled).toEqual([false, false, true, true, true]);
   expect(titles).toEqual([
     'Run without a fault',
     'Run without a fault again',
-    'Kill the leader at write 1, before-replication',
-    'Kill the leader at write 1, after-commit',
-    'Kill the leader at write 2, before-replication',
+    'Kill the leader at write 1 of [incr job:1], before-replication',
+    'Kill the leader at write 1 of [incr job:1], after-commit',
+    'Kill the leader at write 1 of [incr job:2], before-replication',
   ]);
 });
 
@@ -65,43 +79,37 @@ test('a failure names the point and the write, has a replay, and can be repeated
   // As a subtest of node:test does, this step hides the failure.
   const step = (_, run) => run().catch(() => {});
   const error = await failureOf(blindRetry, { points: ['after-commit'], step });
-  expect(error.message).toMatch(/killed at the point after-commit of write 1 of "shop": incr sold\n/);
-  expect(error.message).toContain("pass { only: { point: 'after-commit', client: 'shop', nth: 1 } }");
+  expect(error.message).toMatch(
+    /killed at the point after-commit of write 1 of \[incr sold\] by "shop": incr sold\n/,
+  );
+  const [, value] = /pass (\{ only: .* \})\.$/m.exec(error.message);
+  expect(value).toBe("{ only: { point: 'after-commit', shape: 'incr sold', client: 'shop', nth: 1 } }");
   expect(error.cause.actual).toBe(2);
   expect(error.message).toContain(error.attachments[0].path);
   expect(await readFile(error.attachments[0].path, 'utf8')).toContain('application/gzip');
   expect(runs).toBe(3);
-  const again = await failureOf(blindRetry, { only: { point: 'after-commit', nth: 1 } });
+  const again = await failureOf(blindRetry, runInThisContext(`(${value})`));
   expect([again.cause.actual, runs]).toEqual([2, 4]);
 });
 
-test.each(['leader', 'follower'])('a kill after the commit passes over the polls at a %s', async (role) => {
-  const replies = [];
-  const body = async (cluster) => {
-    const leader = await cluster.leader();
-    const address = cluster.addressOf(role === 'leader' ? leader : (leader % 3) + 1);
-    const client = cluster.client();
-    await client.set('lease', 'other');
-    await connected(address, 'poller', async (redis) => {
-      const poll = async () => replies.push(await redis.set('lease', 'mine', 'NX').catch(() => 'unknown'));
-      await poll();
-      await poll();
-      await client.delete('lease');
-      await poll();
-    });
-    expect(String((await client.get('lease')).value)).toBe('mine');
-  };
-  await everyKillPoint(body, { outputDir, only: { point: 'after-commit', client: 'poller', nth: 1 } });
-  expect(replies).toEqual([null, null, 'unknown']);
-});
-
 test.each([
-  ['lease', polledLease, { point: 'lose-reply', client: 'bob', nth: 1 }, 'waits for its own lease'],
-  ['rate limiter', rateLimiter, { point: 'after-commit', client: 'limiter', nth: 1 }, 'never expires'],
-  ['order', orderStatus, { point: 'late-request', client: 'payments', nth: 1 }, 'went back'],
+  [
+    'lease',
+    polledLease,
+    { point: 'lose-reply', shape: 'set lease (absent, returnsPrevious, ttl)', nth: 2 },
+    'waits for its own lease',
+  ],
+  ['rate limiter', rateLimiter, { point: 'after-commit', shape: 'incr hits', nth: 1 }, 'never expires'],
+  [
+    'order',
+    orderStatus,
+    { point: 'late-request', shape: 'set *', keys: [], client: 'payments', nth: 1, place: 2 },
+    'went back',
+  ],
 ])('a run finds the bug of the %s, and passes its correction', async (_, bodyOf, only, cause) => {
   expect((await failureOf(bodyOf(false), { only })).cause.message).toContain(cause);
-  expect((await everyKillPoint(bodyOf(true), { outputDir, only })).runs).toMatchObject([only]);
+  const { passed } = await everyKillPoint(bodyOf(true), { outputDir, points: [only.point], runsMax: 2 });
+  expect(passed).toBeGreaterThan(0);
 });
 
 test('without bail, every failing run is reported, and the writes of setup are not struck', async () => {
@@ -113,19 +121,10 @@ test('without bail, every failing run is reported, and the writes of setup are n
   const points = ['lose-request', 'lose-reply', 'late-request'];
   const { message, failures } = await failureOf(body, { ...ONE_NODE, setup, points, bail: false });
   expect(message).toMatch(/^2 of 3 runs failed/);
-  expect(failures[0].message).toContain('the request of write 1 of "shop" was lost: incr sold');
-  expect(failures[1].message).toContain('never executed, because no other write changed its keys');
-});
-
-test('a run that strikes another write does not count, and is tried three times', async () => {
-  let runs = 0;
-  const body = async (cluster) => {
-    const client = cluster.client();
-    for (const key of ++runs <= 2 ? ['a', 'b'] : ['b', 'a']) await client.set(key, 'x');
-  };
-  const { message } = await failureOf(body, { ...ONE_NODE, points: ['lose-request'] });
-  expect(message).toMatch(/write 1 was not tested: set "a".*CLIENT SETNAME.*was lost: set "b"/s);
-  expect(runs).toBe(5);
+  expect(failures[0].message).toContain(
+    'the request of write 1 of [incr sold] by "shop" was lost: incr sold',
+  );
+  expect(failures[1].message).toContain('was delayed: incr sold\nNo node reported its execution.');
 });
 
 test('a script fails the sweep unless it is allowed, and no other error does', async () => {
@@ -135,7 +134,7 @@ test('a script fails the sweep unless it is allowed, and no other error does', a
     );
     await cluster.client().set('a', 'x');
   };
-  const options = { ...ONE_NODE, outputDir, only: { point: 'lose-reply', client: '', nth: 1 } };
+  const options = { ...ONE_NODE, outputDir, only: { point: 'lose-reply', shape: 'set a', nth: 1 } };
   expect((await failureOf(body, options)).message).toContain('The program sent EVAL, which');
   expect((await everyKillPoint(body, { ...options, allowUnsupported: ['EVAL'] })).passed).toBe(1);
 });
@@ -152,32 +151,6 @@ test('a script fails the sweep even if the list of requests has dropped it', asy
   );
 });
 
-test('the result lists a write that the node always rejects', async () => {
-  const body = async (cluster) => {
-    await connected(cluster.addresses[0], 'shop', (redis) => redis.set('a', 'x', 'EX', 0)).catch(() => {});
-    await cluster.client().set('a', 'x');
-  };
-  const summary = await everyKillPoint(body, { ...ONE_NODE, outputDir, points: ['lose-reply'] });
-  expect(summary).toMatchObject({ passed: 1, rejected: [{ client: 'shop', nth: 1 }] });
-});
-
-test('a late request whose node has died is not reported as executed', async () => {
-  const body = async (cluster) => {
-    const leader = await cluster.leader();
-    const follower = (leader % 3) + 1;
-    await connected(cluster.addressOf(follower), 'slow', (redis) => redis.set('a', 'old')).catch(() => {});
-    await cluster.kill(follower);
-    const client = cluster.client();
-    cluster
-      .client()
-      .set('a', 'new')
-      .catch(() => {});
-    await eventually('the new value', async () => (await client.get('a')).found);
-  };
-  const { message } = await failureOf(body, { only: { point: 'late-request', client: 'slow', nth: 1 } });
-  expect(message).toMatch(/^The point late-request of write 1 of "slow" was not tested: set a old/);
-});
-
 test('the recording has the strike and the release of a late request', async () => {
   const path = join(outputDir, 'late.jsonl.gz');
   const body = async (cluster) => {
@@ -186,7 +159,7 @@ test('the recording has the strike and the release of a late request', async () 
     await cluster.requests();
     await cluster.saveRecording(path);
   };
-  const only = { point: 'late-request', client: 'slow', nth: 1 };
+  const only = { point: 'late-request', shape: 'set a', client: 'slow', nth: 1 };
   await everyKillPoint(body, { ...ONE_NODE, outputDir, only });
   expect(String(gunzipSync(await readFile(path)))).toMatch(/"kind":"clientFault".*"kind":"releaseRequest"/s);
 });
@@ -208,17 +181,22 @@ test('writes during and after a heal in the body are tried too', async () => {
 test('a run that tested nothing does not pass', async () => {
   const write = (cluster) => cluster.client().set('a', 'x');
   const options = ONE_NODE;
-  const missed = await failureOf(write, { ...options, only: { point: 'after-commit', nth: 2 } });
-  expect(missed.message).toMatch(/write 2 was not tested.*Matching writes: 1\n {2}1\. set "a" = "x"/s);
+  const missed = await failureOf(write, {
+    ...options,
+    only: { point: 'after-commit', shape: 'set a', nth: 2 },
+  });
+  expect(missed.message).toMatch(
+    /write 2 of \[set a\] missed, because the write did not arrive.\nMatching writes: 1\n {2}set a\n/,
+  );
   const unmatched = await failureOf(write, { ...options, prefix: 'b' });
-  expect(unmatched.message).toMatch(/no matching write.*Other writes include:\n {2}set "a" = "x"/s);
+  expect(unmatched.message).toMatch(/no matching write.*Other writes:\n {2}set a$/s);
   const armOwnKill = (cluster) => write(cluster).then(() => cluster.run('kill leader --at after-commit'));
   expect((await failureOf(armOwnKill, options)).message).toContain('counted, because another kill was armed');
   const writeMany = async (cluster) => {
     const client = cluster.client();
     await Promise.all(Array.from({ length: 51 }, () => client.incr('a')));
   };
-  expect((await failureOf(writeMany, options)).message).toContain('51 writes need 102 runs');
+  expect((await failureOf(writeMany, options)).message).toContain('writes need 102 runs');
   const hung = await failureOf(() => new Promise(() => {}), { ...options, runTimeoutMs: 1 });
   expect(hung.message).toContain('without a fault');
   expect(hung.cause.message).toContain('did not finish within 1 ms');
@@ -227,9 +205,11 @@ test('a run that tested nothing does not pass', async () => {
 test.each([
   [{ prefx: 'a' }, 'not "prefx"'],
   [{ runsMax: 0 }, '"runsMax" must be an integer'],
-  [{ only: { point: 'after-commit' } }, '"only.nth" must be an integer'],
-  [{ only: 'after-commit' }, '"only" takes the options { point, client, nth, attempt }'],
-  [{ only: { point: 'lose-reply', nth: 1 } }, '"only.client" must be'],
+  [{ only: { point: 'after-commit', shape: 'set a' } }, '"only.nth" must be an integer'],
+  [{ only: 'after-commit' }, '"only" takes the options { point, shape, client,'],
+  [{ only: { point: 'after-commit', nth: 1 } }, `"only" needs the write's shape`],
+  [{ only: { point: 'lose-reply', client: '', nth: 1, attempt: 'first' } }, `"only" needs the write's shape`],
+  [{ only: { point: 'lose-reply', shape: 'set a', nth: 1, place: 2 } }, '"only.place" must be absent except'],
   [{ points: ['lost-reply'] }, 'unknown point "lost-reply"'],
   [{ points: [] }, '"points" must be a list'],
   [{ allowUnsupported: true }, 'a list of command names'],

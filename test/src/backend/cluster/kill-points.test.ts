@@ -56,7 +56,7 @@ test.each(seedsFrom(SEED, SELECTIONS.length * VOLUME))('seed %i', async (seed) =
     }
   };
 
-  const counting = await killPoints.armSweep(selection, null);
+  const counting = await killPoints.arm({ ...selection, point: 'after-commit', nth: 1000 });
   await runAll(pick(steps));
   killPoints.disarm('the test ended');
   expect(await counting.outcome).toMatchObject({ hasFired: false, count: expected.length });

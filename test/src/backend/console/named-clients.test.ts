@@ -61,20 +61,24 @@ test.each([
   ['txn cas x other new; set y 1', false],
   ['cas x other new', false],
   ['set x new --only-if absent', false],
-  ['expire x 1h', false],
+  ['expire x 1h', true],
+  ['expire y 1h', false],
+  ['bob: redis msetnx y 1 x new', false],
+  ['bob: redis copy x y', false],
+  ['bob: redis del y x', true],
   ['set y 1', false],
-])('a stale read after %j reports a newer value: %s', (line, isNewer) =>
+])('a stale read after %j reports a later write: %s', (line, isNewer) =>
   onCluster(async (follower) => {
     await run('set x old');
     await sleep(500);
     await run(`partition ${follower}`);
-    await read(line);
-    const newer = isNewer ? '; a newer value had been acknowledged' : '';
+    await host.call('console:execute', { line, confirmed: true });
+    const newer = isNewer ? '; a later write of this key had been acknowledged' : '';
     for (const client of ['', 'alice: '])
       expect(await read(`${client}at ${follower} get x --stale`)).toBe(
         `"old" (stale read from ${follower}${newer})`,
       );
-    expect(await read('at leader get x --stale')).not.toContain('newer');
+    expect(await read('at leader get x --stale')).not.toContain('later');
     await sleep(1500);
     expect(view.judgement.broken).toBeNull();
   }),
@@ -84,7 +88,7 @@ test('in a sandbox, a stale read needs no message and is no violation, also afte
   const { run, execute, view } = await openSandbox();
   await run('timeout n1, settle, alice: set x 1, settle, kill n1');
   expect(fullText(await execute('bob: at n2 get x --stale'))).toBe(
-    '(nil) (stale read from n2; a newer value had been acknowledged)',
+    '(nil) (stale read from n2; a later write of this key had been acknowledged)',
   );
   expect((await view()).step).toMatchObject({ violations: [], held: [] });
   await run('undo, undo, undo');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { RequestReporter } from '../../../../engine/faults/reports/request-reporter.ts';
 import { Random } from '../../../../engine/platform/random.ts';
-import { RequestReporter } from '../../../../engine/server/requests/request-reporter.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { requestLines } from '../../../../src/analysis/recording/request-lines.ts';
 import { EntryTracker } from '../../../../src/backend/requests/entry-tracker.ts';
@@ -210,9 +210,8 @@ test('a long list survives its pages and a recording, which has only the saved r
 test('a node only counts the requests above its rate', () => {
   let now = 0;
   const events = [];
-  const reporter = new RequestReporter({ now: () => now, wallTime: () => now, nextTurn() {} }, (event) =>
-    events.push(event),
-  );
+  const clock = { now: () => now, wallTime: () => now, nextTurn() {} };
+  const reporter = new RequestReporter(clock, { recordNow: (event) => events.push(event) });
   const admitted = (count) => Array.from({ length: count }, () => reporter.admit()).filter(Boolean).length;
   expect(admitted(100_500)).toBe(100_000);
   now = 500;

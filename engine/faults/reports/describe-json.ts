@@ -1,24 +1,30 @@
 // Describes a JSON request on keys, and its reply, for the request reporter.
-import { type ByteString, readByteString, textFromByteString } from '../../protocol/bytes/byte-string.ts';
+import {
+  type ByteString,
+  readByteString,
+  textBytes,
+  textFromByteString,
+} from '../../protocol/bytes/byte-string.ts';
 import type { ReplySummary } from '../../protocol/control/request-report.ts';
 import type { WriteRequest } from '../../protocol/json-lines/line.ts';
 import { opening } from '../../protocol/json-lines/reply.ts';
 import type { Command } from '../../protocol/operations/command.ts';
 import { describeCommand, quoted } from '../../protocol/operations/command-text.ts';
-import type { DescribedRequest } from '../requests/request-reporter.ts';
-import { fingerprintOf, reportedKeys, reportedText } from '../requests/request-text.ts';
-import type { JsonRead } from './session.ts';
+import type { JsonRead } from '../../server/json-lines/session.ts';
+import type { Reply } from '../../server/requests/reply-ring.ts';
+import type { DescribedRequest } from './request-reporter.ts';
+import { fingerprintOf, reportedKeys, reportedText } from './request-text.ts';
 
-const REPLY_CHARS_MAX = 600;
+const REPLY_BYTES_MAX = 1600;
 
 /** Opening a session touches no key, and its reply holds the session's ID. */
 export function isReported(request: WriteRequest | JsonRead): boolean {
   return request.type !== 'write' || request.proposal.command.type !== 'openSession';
 }
 
-export function describeRequest(request: WriteRequest | JsonRead, clientName = ''): DescribedRequest {
+export function describeRequest(request: WriteRequest | JsonRead, clientName: string): DescribedRequest {
   const { command, text, keys } = contentOf(request);
-  const start = opening(request.id).length;
+  const start = textBytes(opening(request.id));
   return {
     command: command.toLowerCase(),
     text: reportedText(text),
@@ -46,7 +52,7 @@ export function contentOf(request: WriteRequest | JsonRead): {
     return { command: request.type, text: request.type, keys: [] };
   const command = request.type === 'write' ? request.proposal.command : request.operation;
   return {
-    command: NAMES[command.type] ?? command.type,
+    command: commandName(command),
     text: describeCommand(command),
     keys: keysOf(command),
   };
@@ -60,7 +66,11 @@ const NAMES: Partial<Record<Command['type'], string>> = {
   bulkLoad: 'bulk_load',
 };
 
-function keysOf(command: Command): ByteString[] {
+export function commandName({ type }: Command): string {
+  return NAMES[type] ?? type;
+}
+
+export function keysOf(command: Command): ByteString[] {
   if (command.type === 'txn') {
     const operations = [...command.success, ...command.failure];
     return [...command.compare.map(({ key }) => key), ...operations.flatMap(keysOf)];
@@ -71,12 +81,11 @@ function keysOf(command: Command): ByteString[] {
   return 'key' in command ? [command.key] : [];
 }
 
-/** Returns the start of the reply's fields that follow its ID. A page of keys arrives as bytes. */
-function fieldsOf(reply: string | Uint8Array, start: number): string {
-  if (typeof reply === 'string') return reply.slice(start, start + REPLY_CHARS_MAX);
-  const bytes = readByteString(reply.subarray(0, start + REPLY_CHARS_MAX));
-  const text = textFromByteString(bytes.replace(/[\xc0-\xff][\x80-\xbf]*$/, '')) ?? '';
-  return text.slice(start);
+/** Returns the start of the reply's fields that follow its ID, without a character that is cut in two. */
+function fieldsOf(reply: Reply, start: number): string {
+  const part = reply.slice(start, start + REPLY_BYTES_MAX);
+  const bytes = typeof part === 'string' ? part : readByteString(part);
+  return textFromByteString(bytes.replace(/[\xc0-\xff][\x80-\xbf]*$/, '')) ?? '';
 }
 
 function summarizeReply(fields: string): ReplySummary {

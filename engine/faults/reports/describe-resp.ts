@@ -4,16 +4,11 @@ import { type ByteString, readByteString, textFromByteString } from '../../proto
 import type { ReplySummary } from '../../protocol/control/request-report.ts';
 import { quoted } from '../../protocol/operations/command-text.ts';
 import { keyPositions } from '../../protocol/redis/command-table.ts';
-import type { DescribedRequest } from '../requests/request-reporter.ts';
-import {
-  fingerprintOf,
-  reportedKeys,
-  reportedName,
-  reportedText,
-  reportedWord,
-} from '../requests/request-text.ts';
-import { unsupportedReason } from './errors.ts';
-import type { BoundCommand, Queued, RespSession } from './session.ts';
+import { rejectedName, unsupportedReason } from '../../server/redis/errors.ts';
+import type { BoundCommand, Queued, RespSession } from '../../server/redis/session.ts';
+import type { RejectedCommand } from '../../server/requests/connection-hook.ts';
+import type { DescribedRequest } from './request-reporter.ts';
+import { fingerprintOf, reportedKeys, reportedName, reportedText, reportedWord } from './request-text.ts';
 
 /** The most arguments, commands of a transaction, or elements of a reply that are read for a text. */
 const PARTS_MAX = 100;
@@ -55,13 +50,15 @@ export function describeRequest(request: Queued, session: RespSession): Describe
   };
 }
 
-/** Returns the name under which a rejected command is listed. A word that looks like no command may be a password. */
-export function rejectedName(word: ByteString): string {
-  return /^[a-z][a-z._]{0,23}$/i.test(word) ? word.toLowerCase() : 'unknown';
+export function rejectedNameOf({ argv }: RejectedCommand): string {
+  return rejectedName(argv[0] ?? '');
 }
 
-/** Describes a command by its name alone. An error quotes arguments, so its quotations are left out too. */
-export function describeRejected(command: string, session: RespSession): DescribedRequest {
+/** Unless the command is on keys, it is described by its name alone. An error's quotations of arguments are left out too. */
+export function describeRejected(rejected: RejectedCommand): DescribedRequest {
+  const { bound, argv, session } = rejected;
+  if (bound !== null && isReported(bound, session)) return describeRequest({ bound, argv }, session);
+  const command = rejectedNameOf(rejected);
   return {
     command,
     text: command,

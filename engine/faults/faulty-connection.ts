@@ -1,0 +1,203 @@
+// The hook of one client connection. It follows the requests that are reported or that a fault may strike. While a fault
+// is armed, it withholds the replies to each read until no request of that read can be struck any more.
+
+import type { ByteStream } from '../platform/byte-stream.ts';
+import type { ClientConnection } from '../server/requests/client-connection.ts';
+import type { ConnectionHook, ReceivedRequest, RejectedCommand } from '../server/requests/connection-hook.ts';
+import type { Reply } from '../server/requests/reply-ring.ts';
+import type { DeferredMemory } from './deferred-memory.ts';
+import { FollowedRequest } from './followed-request.ts';
+import { describeRejected, rejectedNameOf } from './reports/describe-resp.ts';
+import { describe, detailsOf, isReported, type RequestDetails } from './reports/request-details.ts';
+import type { DescribedRequest, RequestReporter } from './reports/request-reporter.ts';
+import { WithholdingStream } from './withholding-stream.ts';
+
+/** A client that does not read its last replies keeps a severed connection open for this long. */
+const LINGER_MS = 1000;
+
+export interface ConnectionParts {
+  /** Null if the node reports no requests. */
+  reporter: RequestReporter | null;
+  memory: DeferredMemory;
+  striker: {
+    readonly isArmed: boolean;
+    take(request: FollowedRequest, details: RequestDetails): void;
+    rejected(command: string): void;
+  };
+}
+
+export class FaultyConnection implements ConnectionHook {
+  readonly stream: WithholdingStream;
+  readonly connection: ClientConnection;
+  readonly parts: ConnectionParts;
+  /** By slot, in ascending order: the followed requests whose reply is not reported as sent. */
+  readonly #open = new Map<number, FollowedRequest>();
+  /** The replies from this slot on do not leave. */
+  #withheldFrom = Number.POSITIVE_INFINITY;
+  #isDiscarding = false;
+  #isDetached = false;
+  /** The slot of the latest request on keys, or -1 during the client's handshake. */
+  #lastSlot = -1;
+  #hasWriteInRead = false;
+  #waiters: { lastSlot: number; run(): void }[] = [];
+
+  constructor(connection: ClientConnection, socket: ByteStream, parts: ConnectionParts) {
+    this.connection = connection;
+    this.parts = parts;
+    this.stream = new WithholdingStream(socket, {
+      readBegins: () => this.#beginRead(),
+      readEnds: () => this.#releaseFinishedRead(),
+      sending: () => parts.reporter?.flush(),
+      closing: () => this.releaseReplies(),
+    });
+  }
+
+  get heldBytes(): number {
+    return this.stream.withheldBytes;
+  }
+
+  /** Whether a fault has decided that the client receives no further reply. */
+  get isDiscarding(): boolean {
+    return this.#isDiscarding;
+  }
+
+  received(received: ReceivedRequest): boolean {
+    if (!isReported(received)) return false;
+    const { striker, reporter } = this.parts;
+    const { name } = this.connection;
+    this.#lastSlot = received.slot;
+    const number = reporter?.admit() ?? null;
+    const details = striker.isArmed ? detailsOf(received, name) : null;
+    if (number === null && details === null) return false;
+    const request = this.#follow(received.slot, number, details?.description ?? describe(received, name));
+    if (details === null) return false;
+    const isPipelined = this.#hasWriteInRead;
+    this.#hasWriteInRead ||= details.description.isWrite;
+    return request.offer(received, isPipelined, () => striker.take(request, details));
+  }
+
+  rejected(command: RejectedCommand): void {
+    const name = rejectedNameOf(command);
+    this.parts.striker.rejected(name);
+    // Client libraries probe subcommands of CLIENT on each new connection, and ignore the errors.
+    const isHandshake = name === 'client' && this.#lastSlot < 0;
+    if (isHandshake || command.slot === this.#lastSlot) return;
+    const number = this.parts.reporter?.admit() ?? null;
+    if (number !== null) this.#follow(command.slot, number, describeRejected(command));
+  }
+
+  progressOf(slot: number): FollowedRequest | undefined {
+    return this.#open.size === 0 ? undefined : this.#open.get(slot);
+  }
+
+  replied(slot: number, reply: Reply): void {
+    if (slot < this.#withheldFrom) this.stream.allow(reply.length);
+    const request = this.progressOf(slot);
+    if (request === undefined) return;
+    request.answered(reply);
+    if (this.connection.closed) this.#open.delete(slot);
+    else this.#reportReplies();
+  }
+
+  flushed(): void {
+    if (this.#waiters.length > 0) this.#runWaiters(this.connection.unwrittenSlot - 1);
+    this.#releaseFinishedRead();
+  }
+
+  clientEnded(): void {
+    for (const { report } of this.#open.values()) report?.clientEnded();
+  }
+
+  /** The open requests stay, because their writes can still be appended and applied. */
+  closed(): void {
+    this.#isDiscarding = true;
+    this.stream.discard();
+    for (const request of this.#open.values()) request.closed();
+    if (this.#waiters.length > 0)
+      this.connection.clock.soon(() => this.#runWaiters(Number.POSITIVE_INFINITY));
+  }
+
+  detached(): void {
+    this.#isDetached = true;
+    this.releaseReplies();
+  }
+
+  /** Calls `run` when the replies up to the slot are written or withheld, or when the connection has closed. */
+  whenFlushed(lastSlot: number, run: () => void): void {
+    if (this.connection.closed || lastSlot < this.connection.unwrittenSlot) run();
+    else this.#waiters.push({ lastSlot, run });
+  }
+
+  /** Lets the withheld replies leave, unless they are discarded. */
+  releaseReplies(): void {
+    if (this.#isDiscarding || this.#withheldFrom === Number.POSITIVE_INFINITY) return;
+    this.#withheldFrom = Number.POSITIVE_INFINITY;
+    this.#reportReplies();
+    this.stream.release();
+  }
+
+  /** Discards the replies from the slot on, and the withheld ones to the earlier requests of its read. */
+  discardFrom(slot: number): void {
+    if (slot < this.#withheldFrom) {
+      // The replies that are ready have been reported as sent.
+      this.connection.flush();
+      this.#withheldFrom = this.connection.unwrittenSlot;
+      this.stream.withholdAfter(0);
+    }
+    this.#isDiscarding = true;
+    this.stream.discard();
+  }
+
+  /** Discards the replies from the slot on, and closes the connection when the requests up to `lastSlot` have results. */
+  sever(slot: number, lastSlot: number): void {
+    const { connection } = this;
+    this.discardFrom(slot);
+    // A socket that closes with unread input is reset, and its client can lose the earlier replies.
+    connection.readAhead();
+    this.whenFlushed(lastSlot, () => {
+      // The client may react to the close at once, so the reports leave first.
+      for (const { report } of this.#open.values()) report?.closed();
+      this.parts.reporter?.flush();
+      this.stream.destroySoon();
+      connection.clock.after(LINGER_MS, () => connection.destroy());
+    });
+  }
+
+  #follow(slot: number, number: number | null, description: DescribedRequest): FollowedRequest {
+    const report =
+      number === null ? undefined : this.parts.reporter?.begin(number, description, this.connection);
+    const request = new FollowedRequest(this, slot, description.isWrite, report);
+    this.#open.set(slot, request);
+    return request;
+  }
+
+  /** Bytes that arrive while the input is held are executed after the current read, and count as part of it. */
+  #beginRead(): void {
+    const { connection } = this;
+    if (connection.isInputHeld) return;
+    this.#hasWriteInRead = false;
+    this.releaseReplies();
+    if (!this.parts.striker.isArmed || this.#isDiscarding || this.#isDetached) return;
+    this.#withheldFrom = connection.nextSlot;
+    this.stream.withholdAfter(connection.unreadBytes - this.stream.writableLength);
+  }
+
+  #releaseFinishedRead(): void {
+    if (!this.connection.isInputHeld && !this.stream.isReadUnfinished) this.releaseReplies();
+  }
+
+  /** Reports the replies that wait for no earlier one, and are not withheld. */
+  #reportReplies(): void {
+    for (const [slot, request] of this.#open) {
+      if (!request.isAnswered || slot >= this.#withheldFrom) return;
+      this.#open.delete(slot);
+      request.report?.sent(this.connection.hasClientEnded);
+    }
+  }
+
+  #runWaiters(flushedSlot: number): void {
+    const due = this.#waiters.filter(({ lastSlot }) => lastSlot <= flushedSlot);
+    this.#waiters = this.#waiters.filter(({ lastSlot }) => lastSlot > flushedSlot);
+    for (const { run } of due) run();
+  }
+}

@@ -1,0 +1,90 @@
+// Sends the reports of requests to the node's parent. The report of a reply leaves before the reply does, so a client that
+// kills the node cannot overtake it.
+
+import type { Clock } from '../../platform/clock.ts';
+import type { ReplySummary, RequestReport, RequestSummary } from '../../protocol/control/request-report.ts';
+import type { Replica } from '../../replica/replica.ts';
+import type { ClientConnection } from '../../server/requests/client-connection.ts';
+import type { Reply } from '../../server/requests/reply-ring.ts';
+import { ReportedRequest } from './reported-request.ts';
+
+/** A node reports this many requests in a burst, and then this many per second. It only counts the others. */
+const BURST_MAX = 100_000;
+const PER_SECOND_MAX = 2000;
+
+/** What a protocol knows about a request at its arrival. */
+export interface DescribedRequest extends RequestSummary, Pick<RequestReport, 'clientName' | 'fingerprint'> {
+  summarizeReply(reply: Reply): ReplySummary;
+}
+
+export class RequestReporter {
+  readonly #clock: Clock;
+  readonly #replica: Pick<Replica, 'recordNow' | 'commitTimeOf'>;
+  readonly #changed = new Set<RequestReport>();
+  #total = 0;
+  #eventCount = 0;
+  #isFlushDue = false;
+  #allowance = BURST_MAX;
+  #allowanceAt: number;
+
+  constructor(clock: Clock, replica: Pick<Replica, 'recordNow' | 'commitTimeOf'>) {
+    this.#clock = clock;
+    this.#replica = replica;
+    this.#allowanceAt = clock.now();
+  }
+
+  /** Counts a request. Returns its number, or null if it exceeds the rate. */
+  admit(): number | null {
+    const now = this.#clock.now();
+    const earned = ((now - this.#allowanceAt) * PER_SECOND_MAX) / 1000;
+    this.#allowance = Math.min(BURST_MAX, this.#allowance + earned);
+    this.#allowanceAt = now;
+    this.#total++;
+    this.#scheduleFlush();
+    if (this.#allowance < 1) return null;
+    this.#allowance--;
+    return this.#total;
+  }
+
+  /** Begins the report of an admitted request. */
+  begin(number: number, description: DescribedRequest, connection: ClientConnection): ReportedRequest {
+    const { summarizeReply, ...content } = description;
+    const report: RequestReport = { ...content, number, at: this.wallTime(), connectionId: connection.id };
+    if (connection.isFromApp) report.isFromConsole = true;
+    return new ReportedRequest(report, summarizeReply, this);
+  }
+
+  wallTime(): number {
+    return this.#clock.wallTime();
+  }
+
+  commitTimeOf(index: number): number | undefined {
+    return this.#replica.commitTimeOf(index);
+  }
+
+  changed(report: RequestReport): void {
+    this.#changed.add(report);
+    this.#scheduleFlush();
+  }
+
+  flush(): void {
+    if (!this.#isFlushDue) return;
+    const reports = Array.from(this.#changed, (report) => ({ ...report }));
+    this.#changed.clear();
+    this.#isFlushDue = false;
+    const at = this.#clock.wallTime();
+    this.#replica.recordNow({
+      type: 'requests',
+      number: ++this.#eventCount,
+      at,
+      total: this.#total,
+      reports,
+    });
+  }
+
+  #scheduleFlush(): void {
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#clock.nextTurn(() => this.flush());
+  }
+}
