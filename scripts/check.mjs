@@ -4,6 +4,7 @@ import { cpus } from 'node:os';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { ensureDependencies } from './lib/prepare.mjs';
 import { run } from './lib/processes.mjs';
+import { SUITES, selectFiles } from './lib/suites.mjs';
 import { dim, elapsed, green, red, runMain, say } from './lib/terminal.mjs';
 
 const modules = inProject('node_modules');
@@ -12,12 +13,16 @@ const TIME_LIMIT_MS = 900_000;
 
 const isCi = process.argv.includes('--ci');
 
+const quickUnitFiles = SUITES.filter(({ name }) => name === 'unit')
+  .flatMap((suite) => selectFiles(suite, ['quick'], process.platform === 'win32'))
+  .map((file) => `test/${file}`);
+
 /** The slowest first. @type {{ name: string, tool: string, args: string[], isLocalOnly?: boolean }[]} */
 const CHECKS = [
   {
-    name: 'unit tests',
+    name: 'quick unit tests',
     tool: `${modules}/vitest/vitest.mjs`,
-    args: ['run', '--project', 'unit', '--project', 'renderer'],
+    args: ['run', '--project', 'unit', '--project', 'renderer', ...quickUnitFiles],
     isLocalOnly: true,
   },
   {

@@ -5,7 +5,7 @@ import { prepare } from './lib/prepare.mjs';
 import { sum, tally } from './lib/reports.mjs';
 import { describeSlowTier, runSuite, SUITES, selectFiles, strayFiles } from './lib/suites.mjs';
 import { bold, elapsed, PlainError, runMain, say, yellow } from './lib/terminal.mjs';
-import { selectTests } from './lib/tiers.mjs';
+import { describeSlowest, selectTests } from './lib/tiers.mjs';
 
 /**
  * @typedef {import('./lib/suites.mjs').Suite} Suite
@@ -67,6 +67,7 @@ runMain(async () => {
   if (!options.hasSlowTier) say(describeSlowTier(isPortable));
   say(LEFT_TO_EXPLORE);
   const total = sum([...tallies, tally({ failed: strays.length })]);
+  for (const tier of tiers) say(describeSlowest(total.times, tier));
   process.stdout.write(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped\n`);
   return total.failed > 0 ? 1 : 0;
 });

@@ -17,13 +17,23 @@ concurrency:
 
 jobs:
   linux:
-    name: Linux, Node.js ${{ matrix.node }}, all suites
+    name: Linux, Node.js ${{ matrix.node }}, ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
+    # Together, the jobs of Node.js 22 run what .ci/run does.
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
+        include:
+          - { node: 22, name: static checks, command: node scripts/check.mjs --ci }
+          - { node: 20, name: quick, command: npm test }
+          - { node: 22, name: quick, command: npm test }
+          - { node: 24, name: quick, command: npm test }
+          - { node: 26, name: quick, command: npm test }
+          - { node: 22, name: slow unit, command: npm test -- slow unit }
+          - { node: 22, name: slow cluster, command: npm test -- slow cluster }
+          - { node: 22, name: slow desktop, command: npm test -- slow desktop }
+          - { node: 22, name: slow browser, command: npm test -- slow browser }
     # As root on Debian, the scripts install the system packages that the suites need. --init reaps orphaned processes.
     container:
       image: node:${{ matrix.node }}-bookworm
@@ -34,11 +44,11 @@ jobs:
           persist-credentials: false
       - name: Let Git use a checkout that another user owns
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: test-results-linux-${{ matrix.node }}
+          name: test-results-linux-${{ matrix.node }}-${{ matrix.name }}
           path: test-results
           if-no-files-found: ignore
 

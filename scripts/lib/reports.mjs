@@ -1,8 +1,8 @@
 // Reads the JSON reports of vitest and Playwright into one kind of tally.
 import { existsSync, readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { relative, sep } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { projectRoot } from './paths.mjs';
+import { inProject, projectRoot } from './paths.mjs';
 
 /**
  * @typedef {object} Tally
@@ -10,11 +10,14 @@ import { projectRoot } from './paths.mjs';
  * @property {number} failed
  * @property {number} skipped
  * @property {string[]} reasons what failed and what was skipped, each with its name and why
+ * @property {FileTime[]} times
+ *
+ * @typedef {{ file: string, ms: number }} FileTime the time of a file's tests; `file` is relative to test/
  */
 
 /** @param {Partial<Tally>} [counts] @returns {Tally} */
 export function tally(counts = {}) {
-  return { passed: 0, failed: 0, skipped: 0, reasons: [], ...counts };
+  return { passed: 0, failed: 0, skipped: 0, reasons: [], times: [], ...counts };
 }
 
 /** @param {Tally[]} tallies */
@@ -25,6 +28,7 @@ export function sum(tallies) {
     total.failed += one.failed;
     total.skipped += one.skipped;
     total.reasons.push(...one.reasons);
+    total.times.push(...one.times);
   }
   return total;
 }
@@ -57,6 +61,10 @@ export function readVitestReport(file) {
       ...brokenFiles.map((/** @type {any} */ result) => `${result.name}: ${result.message}`),
       ...report.testResults.flatMap(namesOf),
     ],
+    times: report.testResults.map((/** @type {any} */ result) => ({
+      file: relative(inProject('test'), result.name).replaceAll(sep, '/'),
+      ms: result.endTime - result.startTime,
+    })),
   });
 }
 
@@ -102,5 +110,17 @@ export function readPlaywrightReport(file) {
     failed: unexpected + outside.length,
     skipped,
     reasons: [...reasons, ...outside],
+    times: report.suites.map((/** @type {any} */ suite) => ({
+      file: `e2e/${suite.file}`,
+      ms: durationOf(suite),
+    })),
   });
+}
+
+/** Returns the sum of the times of a Playwright suite's tests. @param {any} suite */
+function durationOf(suite) {
+  const results = specsOf(suite).flatMap((spec) =>
+    spec.tests.flatMap((/** @type {any} */ test) => test.results),
+  );
+  return results.reduce((total, { duration }) => total + duration, 0);
 }

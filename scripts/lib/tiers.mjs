@@ -35,3 +35,18 @@ export function selectTests(names, knownSuites) {
   const suites = knownSuites.filter((suite) => wanted.includes(suite));
   return { tiers: tiers.length > 0 ? tiers : bothTiers, suites: suites.length > 0 ? suites : knownSuites };
 }
+
+const SLOWEST_LISTED = 10;
+
+/**
+ * Lists the slowest files of a tier. Files run concurrently, so their times add up to more than the tier's.
+ * @param {import('./reports.mjs').FileTime[]} times
+ * @param {Tier} tier
+ */
+export function describeSlowest(times, tier) {
+  const slowest = times.filter(({ file }) => tierOf(file) === tier).sort((left, right) => right.ms - left.ms);
+  const lines = slowest
+    .slice(0, SLOWEST_LISTED)
+    .map(({ file, ms }) => `${(ms / 1000).toFixed(1).padStart(8)} s  test/${file}`);
+  return [`Slowest files of the ${tier} tier:`, ...lines].join('\n');
+}

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SUITES as ALL_SUITES, describeSlowTier, selectFiles } from '../../scripts/lib/suites.mjs';
-import { selectTests, tierOf } from '../../scripts/lib/tiers.mjs';
+import { describeSlowest, selectTests, tierOf } from '../../scripts/lib/tiers.mjs';
 
 const SUITES = ['unit', 'cluster', 'desktop', 'browser'];
 
@@ -41,4 +41,14 @@ test('the summary of a portable run offers only the slow unit files that would r
 test('the summary does not offer the cluster suite on Windows', () => {
   expect(describeSlowTier(true, false)).toContain('  cluster, ');
   expect(describeSlowTier(true, true)).not.toContain('  cluster, ');
+});
+
+test('a tier lists its ten slowest files, the slowest first', () => {
+  const quick = Array.from({ length: 12 }, (_, at) => ({ file: `engine/${at}.test.ts`, ms: 1500 * at }));
+  const lines = describeSlowest([...quick, { file: 'e2e/a.spec.ts', ms: 90_000 }], 'quick').split('\n');
+  expect(lines).toHaveLength(11);
+  expect([lines[1], lines[10]]).toEqual([
+    '    16.5 s  test/engine/11.test.ts',
+    '     3.0 s  test/engine/2.test.ts',
+  ]);
 });
