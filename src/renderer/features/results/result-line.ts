@@ -5,6 +5,7 @@ import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
 import { forecastCatchUp } from '../../../analysis/model/catch-up.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import { lastDiscard, pendingFault } from '../../../analysis/model/fault-result.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
@@ -34,7 +35,13 @@ export function resultLine(result: IncidentStatus, view: ClusterView): string {
     unavailability(result, view) ??
     (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result, view));
   const opening = causes.length > 0 ? causes : [...endedFaults(result, view), ...endingOf(result, view)];
-  return [...opening, outcome].filter((sentence) => sentence !== '').join(' ');
+  return [...opening, outcome, electionCount(result)].filter((sentence) => sentence !== '').join(' ');
+}
+
+/** Returns an empty string for fewer than two won elections, which the other sentences describe. */
+function electionCount({ elections, droppedElections = 0 }: IncidentStatus): string {
+  const total = elections.length + droppedElections;
+  return total < 2 ? '' : `There were ${counted(total, 'election')}.`;
 }
 
 /** Describes the active faults, and the exits and damage that have outlasted their fault. */

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { namedDiskFault } from '../../../../../engine/protocol/control/faults.ts';
 import { conclude } from '../../../../../src/analysis/incident/conclusion.ts';
+import { Incident } from '../../../../../src/analysis/incident/incident.ts';
 import { replayStripOf, stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
@@ -448,4 +449,17 @@ test('the count of lost writes shows its scope while other clients are connected
   };
   expect(scopeWith([{ name: 'shop', connections: 1 }])).toBe('sent by this app');
   expect(scopeWith([])).toBeUndefined();
+});
+
+test.each([
+  [1, undefined],
+  [2, 'There were 2 elections.'],
+  [200, 'There were 200 elections.'],
+])('a result with %i won elections ends with %j', (count, sentence) => {
+  const tracked = new Incident(viewOf(), START, false);
+  for (let term = 10; term < 10 + count; term++)
+    tracked.takeEvent({ nodeId: 1, at: START + term, event: { type: 'leaderElected', term, votes: [] } });
+  const { observations, droppedElections } = tracked.describe();
+  const { headline } = stripOf(viewAfter(incident({ observations, droppedElections })));
+  expect(/There were .*/.exec(headline)?.[0]).toBe(sentence);
 });
