@@ -3,6 +3,9 @@
 /** Autoplay resumes after this time without input. */
 export const IDLE_MS = 30_000;
 
+/** The tally covers all writes of a cluster, so a result reads back up to this many from before its fault. */
+export const READ_BACK_WRITES_MAX = 100_000;
+
 export const NOT_IN_AUTOPLAY = 'This action is not available during autoplay.';
 
 /** The totals of all clusters since autoplay started, including a visitor's actions. */
@@ -11,7 +14,7 @@ export interface AutoplayTally {
   leadersKilled: number;
   acknowledged: number;
   lost: number;
-  /** The number of acknowledged writes that were not read back after a fault. */
+  /** The number of acknowledged writes that were not read back after their cluster's last fault. */
   unverified: number;
 }
 

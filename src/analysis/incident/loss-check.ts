@@ -1,5 +1,5 @@
 // Decides when an incident's acknowledged writes are read back, and whether the last count still holds.
-import type { WriteLoss } from '../model/fault-result.ts';
+import type { Verification, WriteLoss } from '../model/fault-result.ts';
 import type { Ledger, LossCount, ReadBack } from './write-ledger.ts';
 
 /** The delay of a read-back after a change, so that one read-back covers the events that belong together. */
@@ -23,6 +23,10 @@ export class LossCheck {
   #readingRevision: number | null = null;
   /** The delay of the timer that is set. */
   #delayMs = Infinity;
+  /** The number of acknowledged writes when the latest read-back began. */
+  #acknowledgedAtRead = 0;
+  /** Those of them that the last successful read-back did not check. */
+  #unread = Infinity;
 
   constructor(ledger: Ledger, incident: { readonly revision: number }) {
     this.#ledger = ledger;
@@ -56,6 +60,11 @@ export class LossCheck {
     return this.isCurrent ? loss : { kind: 'pending', reason: 'checking' };
   }
 
+  /** Returns how many of the first `exposed` writes were read back after the incident's last change, or undefined until then. */
+  verification(exposed: number): Verification | undefined {
+    return this.isCurrent ? { exposed, readBack: Math.max(0, exposed - this.#unread) } : undefined;
+  }
+
   /** Returns the delay of the next read-back, or null if none is needed or a timer is already set. */
   schedule(): number | null {
     if (this.#readingRevision !== null || (this.isCurrent && !this.#ledger.hasUnchecked)) return null;
@@ -67,10 +76,11 @@ export class LossCheck {
   }
 
   /** Without a leader nothing is read, because Repair can restore a write that no running node has. */
-  begin(canRead: boolean): ReadBack | null {
+  begin(canRead: boolean, acknowledged: number): ReadBack | null {
     this.#delayMs = Infinity;
     if (!canRead || this.#readingRevision !== null) return null;
     this.#readingRevision = this.#incident.revision;
+    this.#acknowledgedAtRead = acknowledged;
     return this.#ledger.beginReadBack();
   }
 
@@ -81,6 +91,8 @@ export class LossCheck {
     this.#failedRevision = counts === null ? revision : null;
     this.#checkedRevision = counts === null ? -1 : revision;
     if (counts === null) return null;
+    const read = counts.reduce((sum, { acknowledged, earlier = 0 }) => sum + acknowledged - earlier, 0);
+    this.#unread = this.#acknowledgedAtRead - read;
     const count = this.#ledger.endReadBack(counts);
     if (count.acknowledged === 0) {
       this.#loss = { kind: 'notChecked', reason: 'noEvidence' };
@@ -89,7 +101,8 @@ export class LossCheck {
     const before = this.#worst;
     if (count.lost > before.lost) this.#worst = count;
     const { acknowledged, lost } = this.#worst.lost > 0 ? this.#worst : count;
-    this.#loss = { kind: 'checked', acknowledged, lost, at: now };
+    const { recentMax } = this.#ledger;
+    this.#loss = { kind: 'checked', acknowledged, lost, at: now, ...(recentMax && { recentMax }) };
     if (this.#worst === before) return null;
     return { ...count, acknowledged: acknowledged - before.acknowledged, lost: lost - before.lost };
   }

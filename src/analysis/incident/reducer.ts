@@ -30,6 +30,8 @@ interface Current {
   /** The incident began with a failover that no fault explains. */
   isFailover: boolean;
   hasLostEntries?: true;
+  /** The number of acknowledged writes when its last fault ended. Undefined while a fault lasts. */
+  exposed?: number | undefined;
   /** Whether the incident has ended and has its verdict. */
   isComplete: boolean;
   /** The user dismissed its loss before it was complete. */
@@ -48,6 +50,8 @@ export class IncidentReducer {
   /** Null while no incident is being followed. */
   #current: Current | null = null;
   #incidents = 0;
+  /** The writes that were acknowledged since the launch or the last reset. */
+  #acknowledged = 0;
   #lastFailoverId = 0;
   /** The last reported view, with the items that this reducer has recorded since. */
   #view: ClusterView;
@@ -83,6 +87,7 @@ export class IncidentReducer {
     const current = this.#current;
     switch (report.type) {
       case 'acknowledged':
+        this.#acknowledged += 1;
         this.#ledger.add(report.write);
         if (report.write.isRestore) this.#hasRestored = true;
         return;
@@ -166,6 +171,7 @@ export class IncidentReducer {
     this.#show(null);
     if (reason !== 'reset') return;
     this.#ledger = this.#createLedger?.() ?? new WriteLedger();
+    this.#acknowledged = 0;
     this.#hasRestored = false;
     this.#stalls = new WriteStalls();
     this.#failovers.reset();
@@ -201,6 +207,7 @@ export class IncidentReducer {
       this.#current = { id: ++this.#incidents, incident, check, isFailover, isComplete: false };
     }
     this.#current.isDismissed = false;
+    this.#current.exposed = undefined;
     return this.#current.incident.begin(action, actionId, view, at).some(hasBegun);
   }
 
@@ -274,7 +281,10 @@ export class IncidentReducer {
       loss: this.#createLedger ? check.verdict(isReadable) : { kind: 'notChecked', reason: 'notRecorded' },
       ...(hasLostEntries && { hasLostEntries }),
     };
-    this.#show(conclude({ id, ...described, verdict }, view));
+    const isOver = described.faults.every(({ endedAt }) => endedAt !== null);
+    current.exposed = isOver ? (current.exposed ?? this.#acknowledged) : undefined;
+    const verification = incident.endedAt === null ? undefined : check.verification(current.exposed ?? 0);
+    this.#show(conclude({ id, ...described, verdict, ...(verification && { verification }) }, view));
     current.isComplete = incident.endedAt !== null && check.isCurrent && availability.kind !== 'unavailable';
     if (current.isComplete) {
       if (current.isDismissed && !view.dataLoss) this.#clear('dismiss');
@@ -287,7 +297,7 @@ export class IncidentReducer {
 
   #readBack(): void {
     const current = this.#current;
-    const readBack = current?.check.begin(canRead(this.#view));
+    const readBack = current?.check.begin(canRead(this.#view), this.#acknowledged);
     if (current && readBack) this.#requests.push({ type: 'readBack', incidentId: current.id, readBack });
   }
 

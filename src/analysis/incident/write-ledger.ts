@@ -3,7 +3,7 @@
 // an entry with its index and term, and then so have all earlier writes of that term (Log Matching, Raft paper §5.3).
 import { isAppKey } from '../model/fault-result.ts';
 
-/** The number of writes from before the first fault that an incident checks. */
+/** The number of writes from before the first fault that an incident checks by default. */
 export const RECENT_WRITES_MAX = 500;
 
 /** The number of keys that are remembered for each term, to name those of lost writes. */
@@ -14,6 +14,8 @@ export interface LossCount {
   lost: number;
   /** The known keys of the lost writes. */
   keys?: readonly string[];
+  /** The part of `acknowledged` that only an earlier read-back could check. */
+  earlier?: number;
 }
 
 export interface AcknowledgedWrite {
@@ -36,6 +38,8 @@ export type ReadBack =
 /** Remembers the writes that were acknowledged to the app's clients, and counts the missing ones. */
 export interface Ledger {
   readonly isEmpty: boolean;
+  /** Replaces `RECENT_WRITES_MAX`. */
+  readonly recentMax?: number | undefined;
   /** Whether new writes call for another read-back. */
   readonly hasUnchecked: boolean;
   add(write: AcknowledgedWrite): void;
@@ -75,6 +79,11 @@ export class WriteLedger implements Ledger {
   /** Null outside an incident. */
   #terms: TermWrites[] | null = null;
   hasUnchecked = false;
+  readonly recentMax: number | undefined;
+
+  constructor(recentMax?: number) {
+    this.recentMax = recentMax;
+  }
 
   get isEmpty(): boolean {
     return (this.#terms ?? this.#recent).length === 0;
@@ -82,14 +91,16 @@ export class WriteLedger implements Ledger {
 
   add(write: AcknowledgedWrite): void {
     this.#recent.push(write);
-    if (this.#recent.length >= 2 * RECENT_WRITES_MAX) this.#recent = this.#recent.slice(-RECENT_WRITES_MAX);
+    const { recentMax = RECENT_WRITES_MAX } = this;
+    if (this.#recent.length >= 2 * recentMax) this.#recent = this.#recent.slice(-recentMax);
     this.#file(write);
   }
 
   /** Begins an incident with the most recent writes. */
   open(): void {
     this.#terms = [];
-    for (const write of this.#recent.slice(-RECENT_WRITES_MAX)) this.#file(write);
+    const { recentMax = RECENT_WRITES_MAX } = this;
+    for (const write of this.#recent.slice(-recentMax)) this.#file(write);
   }
 
   /** Ends an incident. After a loss the recent writes are dropped, so that the next incident is not blamed for it. */

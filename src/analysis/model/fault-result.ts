@@ -29,8 +29,18 @@ export interface FaultResult {
   /** The number of won elections that `observations` no longer includes. Absent if there are none. */
   droppedElections?: number | undefined;
   verdict: FaultVerdict;
+  /** Absent until the incident has ended and a read-back has followed its last fault, and in older recordings. */
+  verification?: Verification | undefined;
   /** Absent if the incident cannot be compared with others: in a lesson, and for a `failover`. */
   setup?: IncidentSetup | undefined;
+}
+
+/** Counts the writes of the app's clients since the cluster's launch or reset, not only those of the incident. */
+export interface Verification {
+  /** The writes that were acknowledged before the last fault ended. */
+  exposed: number;
+  /** Those of them that were read back afterwards, and found to be present or lost. */
+  readBack: number;
 }
 
 export interface WonElection {
@@ -213,6 +223,7 @@ export type WriteLoss =
    * `lost` of `acknowledged` writes were missing when they were read back at `at`. The count covers the writes of the
    * app's own clients from shortly before the first fault until the check, which is repeated after each later phase.
    * A write is missing if the leader's log has no entry with its index and term. If damaged logs prevent an election,
-   * `lost` counts the writes that no node's log holds, and may rise later.
+   * `lost` counts the writes that no node's log holds, and may rise later. `recentMax` replaces the default limit of the
+   * writes from before the first fault.
    */
-  | { kind: 'checked'; acknowledged: number; lost: number; at: number };
+  | { kind: 'checked'; acknowledged: number; lost: number; at: number; recentMax?: number };

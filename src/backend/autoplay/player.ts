@@ -8,7 +8,7 @@ import type { PanelHost } from '../cluster-backend.ts';
 import type { HostSwitch } from '../host-switch.ts';
 import type { Playlist, PlaylistEntry } from './playlist.ts';
 import { readingTimeMs } from './reading-time.ts';
-import { isUnverified, Tally } from './tally.ts';
+import { Tally } from './tally.ts';
 
 const TICK_MS = 200;
 /** A step that runs longer counts as failed. */
@@ -143,7 +143,7 @@ export class Player {
   async #verifyWrites(host: PanelHost): Promise<void> {
     const isConcluded = (): boolean => {
       const result = host.observers.recorder.view().faultResult;
-      return result?.endedAt !== null && !isUnverified(result);
+      return result === undefined || result.verification !== undefined;
     };
     if (this.#resumesAt !== null || isConcluded()) return;
     // A failure leaves the incident unverified, which the tally reports.

@@ -14,10 +14,10 @@ interface Cluster {
   unsubscribe: () => void;
   /** The count in its `dataLoss`, which grows until a visitor dismisses it. */
   shownLost: number;
-  /** The number of its writes that had been acknowledged at its last read-back. */
-  verified: number;
-  /** Whether a fault has followed that read-back. A sandbox reads no write back. */
-  isAtRisk: boolean;
+  /** All of its lost writes, including those that a visitor has dismissed. */
+  lost: number;
+  /** The result of its latest fault, or null without one. The faults of a sandbox have no result. */
+  latest: FaultResult | 'untracked' | null;
 }
 
 export class Tally {
@@ -38,15 +38,14 @@ export class Tally {
       // A sandbox repeats its moves for an undo.
       if (!recorder.isHeld) for (const item of items) this.#take(item, cluster);
     });
-    const cluster = { observers, unsubscribe, shownLost: 0, verified: 0, isAtRisk: false };
+    const cluster: Cluster = { observers, unsubscribe, shownLost: 0, lost: 0, latest: null };
     this.#cluster = cluster;
   }
 
-  #conclude({ observers, unsubscribe, verified, isAtRisk }: Cluster): void {
-    const { acknowledgedWrites } = observers.faults;
-    unsubscribe();
-    this.#totals.acknowledged += acknowledgedWrites;
-    if (isAtRisk) this.#totals.unverified += acknowledgedWrites - verified;
+  #conclude(cluster: Cluster): void {
+    cluster.unsubscribe();
+    this.#totals.acknowledged += cluster.observers.faults.acknowledgedWrites;
+    this.#totals.unverified += unverifiedWrites(cluster);
   }
 
   #take(item: ClusterItem, cluster: Cluster): void {
@@ -57,21 +56,28 @@ export class Tally {
       this.#totals.faults += 1;
       if (KILLS.includes(action.kind) && action.nodeIds.includes(action.leaderId ?? 0))
         this.#totals.leadersKilled += 1;
-      cluster.isAtRisk ||= cluster.observers.recorder.view().step !== undefined;
+      if (cluster.observers.recorder.view().step !== undefined) cluster.latest = 'untracked';
     } else if (item.type === 'faultResult' && item.faultResult !== null) {
-      cluster.isAtRisk = isUnverified(item.faultResult);
-      if (!cluster.isAtRisk) cluster.verified = cluster.observers.faults.acknowledgedWrites;
+      cluster.latest = item.faultResult;
     } else if (item.type === 'dataLoss') {
       const lost = item.dataLoss?.writes?.lost ?? 0;
-      this.#totals.lost += Math.max(0, lost - cluster.shownLost);
+      const added = Math.max(0, lost - cluster.shownLost);
+      this.#totals.lost += added;
+      cluster.lost += added;
       cluster.shownLost = lost;
     }
   }
 }
 
-/** Returns whether the incident has acknowledged writes that have not been read back since its last fault. */
-export function isUnverified(result: FaultResult | null | undefined): boolean {
-  const loss = result?.verdict.loss;
-  if (loss?.kind === 'notChecked') return loss.reason === 'readFailed' || loss.reason === 'noEvidence';
-  return loss?.kind === 'pending';
+/** Returns the number of writes that the latest fault can have destroyed, and that were neither read back nor found lost. */
+function unverifiedWrites({ observers, latest, lost }: Cluster): number {
+  if (latest === null) return 0;
+  const { acknowledgedWrites } = observers.faults;
+  if (latest === 'untracked' || latest.verification === undefined)
+    return Math.max(0, acknowledgedWrites - lost);
+  const { exposed, readBack } = latest.verification;
+  const { loss } = latest.verdict;
+  // An incident does not read the writes again that an earlier one has lost.
+  const lostEarlier = lost - (loss.kind === 'checked' ? loss.lost : 0);
+  return Math.max(0, exposed - readBack - Math.max(0, lostEarlier));
 }

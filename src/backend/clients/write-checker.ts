@@ -92,8 +92,8 @@ export class WriteChecker {
     }
   }
 
-  /** Counts the acknowledged writes that are missing, and the timed-out writes that are present. */
-  async readBack(): Promise<{ lost: number; committed: number }> {
+  /** Counts the acknowledged writes that it reads back, those that are missing, and the timed-out writes that are present. */
+  async readBack(): Promise<{ checked: number; lost: number; committed: number }> {
     // Copies, because the scan may miss writes that end while it runs.
     const acknowledged = [...this.#acknowledged];
     const timedOut = [...this.#unknown];
@@ -102,6 +102,7 @@ export class WriteChecker {
       found.set(key, value);
     }
     return {
+      checked: acknowledged.length,
       lost: acknowledged.filter(([key, value]) => found.get(key) !== value).length,
       committed: timedOut.filter(([key, value]) => found.get(key) === value).length,
     };

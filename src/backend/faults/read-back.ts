@@ -86,7 +86,7 @@ async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCou
   const { lost, keys = [] } = lostFrom(knownIndex);
   const kept = Math.min(counted.acknowledged - counted.lost, acknowledged - lost);
   const lostInAll = Math.max(lost, counted.lost);
-  return { acknowledged: kept + lostInAll, lost: lostInAll, keys };
+  return { acknowledged: kept + lostInAll, lost: lostInAll, keys, earlier: kept };
 }
 
 /** Returns the index from which every applied command lies in a span. Term 0 stands for a state whose terms are unknown. */

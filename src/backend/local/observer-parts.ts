@@ -9,6 +9,7 @@ import { leaderOf } from '../../analysis/model/leader.ts';
 import { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { READ_BACK_WRITES_MAX } from '../../shared/autoplay.ts';
 import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
@@ -57,6 +58,7 @@ export function createObserverParts(
   const losses = new LossStore(platform.lossMarker);
   const faults = new FaultTracker({
     ...reads,
+    ...(options.isAutoplay && { createLedger: () => new WriteLedger(READ_BACK_WRITES_MAX) }),
     isEnabled: options.sandbox === undefined,
     isReplaying: () => recorder.isHeld,
     view: () => recorder.view(),

@@ -36,7 +36,10 @@ class Screen {
   execute = (line: string) => this.host.call('console:execute', { line, confirmed: true });
 
   async run(...lines: string[]): Promise<void> {
-    for (const line of lines) expect(await this.execute(line), line).toMatchObject({ ok: true });
+    for (const line of lines) {
+      if (line === 'wait') await sleep(4000);
+      else expect(await this.execute(line), line).toMatchObject({ ok: true });
+    }
   }
 
   async finishLoop(): Promise<void> {
@@ -91,6 +94,16 @@ it.each([
     'lying disks, whose loss appears only after a restart',
     [...[1, 2, 3].map((id) => `fault n${id} sync-lies`), 'set a 1', 'set b 2', 'power-cut all --discard'],
     { faults: 4, leadersKilled: 1, acknowledged: 3, lost: 2, unverified: 0 },
+  ],
+  [
+    'damage to every log, which an earlier read-back did not show',
+    ['fault all bit-flip', 'set a 1', 'set b 2', 'wait', 'kill all'],
+    { acknowledged: 3, lost: 0, unverified: 3 },
+  ],
+  [
+    'many writes before a fault',
+    ['load 500', 'wait', 'load stop', 'kill leader'],
+    { lost: 0, unverified: 0 },
   ],
 ])('resumes on a new cluster after %s', (_name, lines, tally) =>
   play(['calm'], async (screen) => {
