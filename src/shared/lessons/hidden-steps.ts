@@ -1,7 +1,6 @@
 // Decides which steps of a lesson run while a cause is hidden.
 import { parseConsoleLine } from '../console/grammar.ts';
 import type { Lesson, Step } from './lesson.ts';
-import { sampleText } from './texts.ts';
 
 /** The first format that has the key `hidden`. */
 const HIDDEN_FORMAT_MIN = 4;
@@ -38,6 +37,6 @@ export function hiddenStepError({
 }
 
 function switchesStepMode(line: string): boolean {
-  const parsed = parseConsoleLine(sampleText(line));
+  const parsed = parseConsoleLine(line);
   return parsed.ok && parsed.command?.type === 'step';
 }
