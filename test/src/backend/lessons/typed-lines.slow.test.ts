@@ -69,6 +69,14 @@ it.each([
   expect((await draft()).lines).toEqual([line]);
 });
 
+it('heals before a change of timing that has ended faults, which it would not do in the lesson', async () => {
+  await run('fault all sync-delay 5');
+  await waitUntil('the faults are reported', () => view.nodes.every(({ disk }) => disk.length > 0));
+  await run('timing etcd');
+  await waitUntil('the faults have ended', () => view.nodes.every(({ disk }) => disk.length === 0));
+  expect((await draft()).lines).toEqual(['fault all sync-delay 5', 'heal', 'timing etcd']);
+});
+
 it('names what it leaves out, and does not credit its effects to a line', async () => {
   await run('status');
   await host.call('keys:write', { key: 'size', value: null, revision: 0 });
