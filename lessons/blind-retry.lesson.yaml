@@ -1,6 +1,6 @@
 title: A blind retry
 about: The leader dies between a commit and its reply. A retry sells a second ticket, unless the client has a session.
-format: 3
+format: 4
 isolated: true
 steps:
   - show: clients
@@ -24,6 +24,7 @@ steps:
     expect: answer 2
     happened: The counter is 2, although the customer bought one ticket.
   - say: $former restarts, and the shop starts again from 0. This time it uses a session, which numbers each write.
+    period: new
     do:
       - heal
       - shop: set sold 0
@@ -38,7 +39,7 @@ steps:
       - kill leader --at after-commit --key sold
       - shop: incr sold
     expect: [answer 1, new leader within 60s]
-    happened: The log holds the increment twice, but the counter is 1.
+    happened: The counter is 1. The lane shows both attempts, and the retry has no mark of its own.
   - do: heal
     expect: [all level within 60s, n1 stores sold = 1, n2 stores sold = 1, n3 stores sold = 1]
     happened: Every node has counted one ticket. Without sessions, a write is safe to retry only if repeating it changes nothing.

@@ -1,6 +1,6 @@
 title: A lease and a fencing token
 about: A lease expires while its holder is held up. Only a check at the write keeps the former holder out.
-format: 3
+format: 4
 isolated: true
 steps:
   - show: clients
@@ -32,6 +32,7 @@ steps:
   - say: >-
       Bob releases the lock. Taking it now also increments a counter, the fencing token, and a write requires that its
       token is still the latest.
+    period: new
     do:
       - bob: delete lock
       - alice: txn if lock missing then set lock alice --ttl 3s; incr token

@@ -1,6 +1,6 @@
 title: A late request
 about: A timeout does not cancel a request. It can arrive later and undo a newer write.
-format: 3
+format: 4
 isolated: true
 steps:
   - show: clients
@@ -29,6 +29,7 @@ steps:
   - say: >-
       The story starts again from Paris. Alice will now use compare-and-swap: set Oslo only if the city is still Paris.
       This request is delayed too.
+    period: new
     do:
       - alice: set city Paris
       - hold-request alice

@@ -1,6 +1,6 @@
 title: A lost reply
 about: A lost request and a lost reply look the same to a client. A retry is safe only if the store can recognize it.
-format: 3
+format: 4
 isolated: true
 steps:
   - show: clients
@@ -31,6 +31,7 @@ steps:
     expect: answer 3
     happened: The blind retry counted the second ticket twice, although no node failed.
   - say: The counter will be corrected to 2. The shop now uses Quorumlab's client, which numbers its writes in a session.
+    period: new
     do:
       - shop: set sold 2
   - ask: The reply for the third ticket is lost, and the client retries by itself. What will the counter be?
@@ -45,6 +46,7 @@ steps:
   - say: >-
       Without a session, give each sale an ID. A transaction will record sale:4 and count it, only if that ID is new. Its
       reply will be lost too.
+    period: new
     do:
       - lose-reply shop
       - shop: at leader txn if sale:4 missing then set sale:4 done; incr sold

@@ -1,6 +1,6 @@
 title: A lost update
 about: Two clients read and write one balance. Transactions keep both deposits.
-format: 3
+format: 4
 isolated: true
 earlier-checksums: ["384037b4", "16109b35"]
 steps:
@@ -13,7 +13,7 @@ steps:
       - A: get balance
       - B: get balance
     expect: answer 100
-    happened: Both clients read 100. The reads added no record to the log.
+    happened: Both clients read 100. Neither knows of the other's deposit.
   - ask: Each client adds its deposit to the value that it read. A writes first, then B. What is the balance?
     options: [It is 110, It is 120, It is 130]
     answer: 2
@@ -29,6 +29,7 @@ steps:
   - say: >-
       The balance is reset, and both clients read 100 again. A now uses a transaction, which writes 110 only if the
       balance is still 100.
+    period: new
     do:
       - A: set balance 100
       - A: get balance
@@ -36,7 +37,7 @@ steps:
       - A: txn if balance = 100 then set balance 110
       - A: get balance
     expect: answer 110
-    happened: The balance is 110. The condition and the write are in one record.
+    happened: The balance is 110. The condition and the write are one operation, with one mark.
   - ask: B sends a transaction that writes 120 if the balance is still 100. What is the balance afterward?
     options: [It is 110, It is 120, It is 130]
     answer: 1

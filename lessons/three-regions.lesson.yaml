@@ -1,14 +1,15 @@
 title: Five nodes in three regions
 about: A write takes a round trip from the leader to its nearest majority, so it matters where the leader is.
-format: 3
+format: 4
 nodes: 5
 isolated: true
 timeouts: { n1: 600, n2: 700, n3: 800, n4: 900, n5: 1000 }
+labels: { n1: Virginia, n2: Virginia, n3: Oregon, n4: Oregon, n5: Singapore }
 steps:
   - show: nodes
     say: >-
-      n1 and n2 are in Virginia, n3 and n4 in Oregon, and n5 in Singapore. Simulated delays will make a round trip take
-      60 ms between Virginia and Oregon, and 200 ms to Singapore.
+      n1 and n2 are in Virginia, n3 and n4 in Oregon, and n5 in Singapore. Each message will get a simulated delay: 30 ms
+      between Virginia and Oregon, and 100 ms to or from Singapore.
     do: step-down leader n5
     expect: [n5 leads within 60s, all level within 60s]
   - do: [
@@ -16,13 +17,14 @@ steps:
       slow n4 n5 100
       ]
     expect: n5 leads
-    happened: n5 leads from Singapore.
-  - say: Only the links between nodes are delayed, so a client's operations will show the time spent in the cluster.
+    happened: n5 leads from Singapore. Each link shows its delay, and a round trip takes twice as long.
+  - say: Only the links between nodes are delayed, so a client's bar will show the round trips plus the nodes' own work. A busy machine adds to that.
   - show: clients
     ask: Alice writes to the leader in Singapore. How long does her write take at least?
     options: [60 ms, 200 ms, 800 ms]
     answer: 2
-    because: The leader needs two other nodes for a majority. It contacts all four in parallel, and each is 200 ms away.
+    because: The leader needs two other nodes for a majority. It contacts all four in parallel, and each round trip takes 2 × 100 ms.
+    period: new
     do:
       - alice: at n5 set cart 1
     expect: takes at least 190ms
@@ -38,7 +40,7 @@ steps:
   - say: The leadership will move to n1 in Virginia.
     do: step-down leader n1
     expect: [n1 leads within 60s, all level within 60s]
-    happened: n1 leads. n2 is beside it, Oregon is 60 ms away, and Singapore 200 ms.
+    happened: n1 leads. A round trip takes 2 × 30 ms to Oregon, and 2 × 100 ms to Singapore.
   - ask: Alice writes to the leader in Virginia. How long does her write take at least?
     options: [No round trip, 60 ms, 200 ms]
     answer: 2

@@ -32,6 +32,8 @@ export class LessonTranscript {
   /** Whether the reader has seen the details, so that the next command replaces them. */
   #areDetailsSeen = false;
   #hasSkips = false;
+  /** The step that began the lanes' period. */
+  #periodStep = 0;
   /** The views that were shown after a skip. */
   readonly #afterSkip = new WeakSet<LessonView>();
   #isClosed = false;
@@ -51,6 +53,7 @@ export class LessonTranscript {
     this.#record = reader?.work?.record;
     const nothing = { lines: [], waitsFor: null, ended: null };
     this.#view = { at: wallClockMs(), title, about, step: 1, steps: steps.length, ...nothing };
+    if (lesson.labels !== undefined) this.#view.labels = lesson.labels;
     if (reader?.onOwnCluster) this.#view.onOwnCluster = true;
     const script = scriptOf(lesson);
     const stop: LessonStop = { ...BEFORE_FIRST_STOP, count: countStops(script), ...hiddenAt(script, -1) };
@@ -77,7 +80,11 @@ export class LessonTranscript {
         this.changeQuestion({ answer: { option, because, afterLine: this.#view.lines.length - 1 } });
         return;
       }
+      case 'sent':
+        this.#beginPeriod(event.step);
+        return;
       case 'done': {
+        this.#beginPeriod(event.step);
         const reply = repliedLines(event)
           .map(({ text }) => text)
           .join('\n');
@@ -92,6 +99,13 @@ export class LessonTranscript {
       case 'expected':
         this.#line(event.step, { at: event.at, kind: 'expected', ...event.outcome }, at);
     }
+  }
+
+  /** The view last changed just before the step's first command. */
+  #beginPeriod(step: number): void {
+    if (this.#lesson.steps[step - 1]?.period === undefined || step === this.#periodStep) return;
+    this.#periodStep = step;
+    this.#view = { ...this.#view, periodFrom: this.#view.at };
   }
 
   /** Waits for the reader before the first step. */

@@ -294,9 +294,11 @@ function eventText(event: LessonEvent): string {
       const { options, answer, because } = event.question;
       return `${pc.cyan('!')} ${answer}  ${choiceText(answer, options)}. ${because}`;
     }
+    case 'sent':
+      return `${pc.dim('>')} ${event.line}  ${pc.dim('(waiting)')}`;
     case 'done': {
       const reply = repliedLines(event).map(({ text }) => `\n  ${event.ok ? text : pc.yellow(text)}`);
-      return `${pc.dim('>')} ${event.line}${reply.join('')}`;
+      return `${pc.dim(event.isLate ? '< reply to' : '>')} ${event.line}${reply.join('')}`;
     }
     case 'expected': {
       const { text, held, afterMs, instead, found } = event.outcome;

@@ -40,6 +40,8 @@ export interface Lesson {
   pace: number | null;
   /** Fixed election timeouts in milliseconds, to be multiplied by the pace. Other nodes draw theirs at random. */
   timeouts: Readonly<Record<NodeId, number>>;
+  /** Short texts for the nodes' cards, by the name of the node, such as `n1`. */
+  labels?: Readonly<Record<string, string>>;
   /** It is about lost writes. Otherwise one that is lost fails the lesson. */
   loses: boolean;
   /** The lesson runs in a new sandbox, which starts in step mode and has no background writer. */
@@ -66,6 +68,8 @@ export interface Step {
   line: number;
   /** The view that the window opens: one of VIEWS, or a node, which may be a `$name`. */
   show: string | null;
+  /** With `new`, the clients' lanes begin a new period at the step's commands. */
+  period?: string;
   /** May hold `$names`: see texts.ts. */
   say: string | null;
   question: Question | null;

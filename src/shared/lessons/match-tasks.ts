@@ -1,5 +1,6 @@
 // Finds the questions, options and goals of one revision of a lesson in another. An ambiguous match is no match.
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
+import { currentWording } from '../legacy/reworded-texts.ts';
 import type { StoredTask } from './work-format.ts';
 
 type Key = readonly ('name' | 'parts' | 'commands' | 'context' | 'lead')[];
@@ -54,7 +55,8 @@ function uniqueBy(key: Key, kind: StoredTask['kind'], tasks: readonly StoredTask
   const unique = new Map<string, StoredTask>();
   const seen = new Set<string>();
   for (const task of tasks.filter((each) => each.kind === kind)) {
-    const fields = { name: task.name, parts: task.parts.toSorted(), ...task.scenario };
+    const lead = task.scenario && currentWording(task.scenario.lead);
+    const fields = { name: task.name, parts: task.parts.toSorted(), ...task.scenario, lead };
     const value = JSON.stringify(key.map((field) => fields[field]));
     if (seen.has(value)) unique.delete(value);
     else unique.set(value, task);

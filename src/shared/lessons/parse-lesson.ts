@@ -14,6 +14,7 @@ import { prefixesOf } from '../console/line.ts';
 import { upgradeLine } from '../legacy/console-v1.ts';
 import { upgradeLesson } from '../legacy/lesson-v1.ts';
 import { ABOUT_CLIENT } from './client-expectations.ts';
+import { displayKeyError } from './display-keys.ts';
 import { parseExpectation } from './expectation.ts';
 import { forbiddenCommand } from './forbidden-commands.ts';
 import { hiddenStepError } from './hidden-steps.ts';
@@ -43,6 +44,10 @@ export function parseLesson(text: string, warn: Warn = () => {}): Lesson {
   const lesson = upgradeLesson(written);
   for (const warning of vacuousChecks(lesson)) warn(printable(warning));
   return lesson;
+}
+
+function nodeNames(count: number): string[] {
+  return Array.from({ length: count }, (_, position) => `n${position + 1}`);
 }
 
 /** Where something stands in the file. */
@@ -93,6 +98,7 @@ class Reader {
       nodes,
       pace: this.#whole(map, 'pace', [1, PACE_MAX]),
       timeouts: this.#timeouts(map.get('timeouts', true), nodes),
+      ...(map.has('labels') && { labels: this.#labels(map.get('labels', true), nodes) }),
       loses: this.#flag(map, 'loses'),
       sandbox,
       ...(this.#isIsolated && { isolated: true }),
@@ -103,18 +109,25 @@ class Reader {
       }),
       steps: isSeq(steps) ? steps.items.map((item) => this.#step(item)) : [],
     };
-    const misuse = hiddenStepError(lesson);
-    if (misuse !== null) this.#refuse(steps.items[misuse.position] as Place, misuse.message);
+    const misuse = hiddenStepError(lesson) ?? displayKeyError(lesson);
+    if (misuse !== null)
+      this.#refuse((steps.items[misuse.position] ?? map.get('labels', true)) as Place, misuse.message);
     return lesson;
   }
 
   #timeouts(value: unknown, nodes: number): Lesson['timeouts'] {
     if (value === undefined) return {};
-    const names = Array.from({ length: nodes }, (_, position) => `n${position + 1}`);
+    const names = nodeNames(nodes);
     const map = this.#map(value, '"timeouts"', names);
     const known = names.filter((name) => map.has(name));
     const entries = known.map((name) => [Number(name.slice(1)), this.#whole(map, name, TIMEOUT_MS) ?? 0]);
     return Object.fromEntries(entries);
+  }
+
+  #labels(value: unknown, nodes: number): Record<string, string> {
+    const map = this.#map(value, '"labels"', nodeNames(nodes));
+    const names = nodeNames(nodes).filter((name) => map.has(name));
+    return Object.fromEntries(names.map((name) => [name, this.#text(map, name) ?? '']));
   }
 
   #step(item: unknown): Step {
@@ -149,6 +162,7 @@ class Reader {
       );
     return {
       ...step,
+      ...(map.has('period') && { period: this.#text(map, 'period') ?? '' }),
       ...(this.#flag(map, 'hidden') && { hidden: true }),
       ...(map.has('background') && { background: this.#background(map, does.length) }),
       ...(map.has('pending') && { pending: this.#pending(map, does) }),

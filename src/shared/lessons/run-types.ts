@@ -29,14 +29,28 @@ export interface LessonCluster extends ClusterRequests {
   pace(): number;
 }
 
+/** A command of a step whose reply has not been reported yet. */
+export interface SentCommand {
+  written: string;
+  /** The line with its variables replaced. */
+  line: string;
+  at: number;
+  before: ClusterView;
+  /** Later commands run before its reply is reported. */
+  isLate?: true;
+  reply: ReturnType<LessonCluster['execute']>;
+}
+
 /** In the order in which it is told. `step` counts from 1. */
 export type LessonEvent = { step: number } & (
   | { type: 'said'; text: string }
   | { type: 'asked'; question: Question }
   /** The same question with its reasons, filled in from what has happened since. */
   | { type: 'answered'; question: Question & { answer: NonNullable<Question['answer']> } }
+  /** A background or pending command was sent. Its `done` follows with `isLate`. */
+  | { type: 'sent'; line: string }
   /** `at`: when the command began. */
-  | ({ type: 'done'; history?: SavedHistory; at: number; line: string } & LineReply)
+  | ({ type: 'done'; isLate?: true; history?: SavedHistory; at: number; line: string } & LineReply)
   /** `at`: when it was decided. `written`: as in the file, where `outcome.text` has its names filled in. */
   | { type: 'expected'; at: number; written: string; outcome: Outcome }
 );

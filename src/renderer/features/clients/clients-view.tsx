@@ -41,14 +41,15 @@ function ClientsDrawing({ lanes }: { lanes: RequestLanes }) {
   const feed = useView((view) => view.feed);
   const faults = useView(({ clientFaults }) => clientFaults);
   const witnesses = useView(({ judgement }) => judgement?.witnesses);
+  const notBefore = useView(({ lesson }) => lesson?.periodFrom);
   const layout = useMemo(() => {
     const fontSize = ref.current ? Number.parseFloat(getComputedStyle(ref.current).fontSize) : 0;
     if (size.width <= 0 || !(fontSize > 0)) return null;
     const frame = { ...size, fontSize, measure: textWidth };
     const excerpt = lanes.excerpt({ to, around: end?.at ?? null, count: operationsMax(frame), witnesses });
     const markers = [...laneMarkers(feed, lanes.firstAt ?? Infinity), ...excerpt.markers];
-    return layOutLanes({ ...excerpt, markers, armed: armedLanes(faults) }, frame, { end });
-  }, [lanes, to, end, feed, faults, witnesses, ref, size]);
+    return layOutLanes({ ...excerpt, markers, armed: armedLanes(faults) }, frame, { end, notBefore });
+  }, [lanes, to, end, notBefore, feed, faults, witnesses, ref, size]);
   const { move, ...input } = usePeriodInput(ref, layout, setEnd);
   const [scrollTop, setScrollTop] = useState(0);
   return (
@@ -84,7 +85,7 @@ function Lanes({ layout, size, scrollTop }: { layout: LaneLayout; size: Size; sc
   });
   const bars = layout.operations.filter((placed) => isInView(placed, viewport));
   return (
-    <div className="client-lanes-content" style={{ height }}>
+    <div className="client-lanes-content" style={{ height: height > size.height ? height : '100%' }}>
       <canvas ref={canvas} style={size} />
       {layout.lanes
         .filter((lane) => isInView({ top: lane.rowsTop, bottom: lane.y }, viewport))

@@ -1,6 +1,11 @@
 // Summarizes the state and the traffic of a link in one label.
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { type LinkState, linkCondition, linkFaultsInWords } from '../../model/cluster/links.ts';
+import {
+  briefLinkFaults,
+  type LinkState,
+  linkCondition,
+  linkFaultsInWords,
+} from '../../model/cluster/links.ts';
 import { dropsOf } from '../../model/cluster/traffic.ts';
 import { briefName } from '../../model/text/appearance.ts';
 import { milliseconds } from '../../model/text/format.ts';
@@ -29,7 +34,7 @@ export function summarizeLink(
   const silent = (kind: LinkSummary['kind'], ...texts: string[]) => ({ kind, texts, from: null });
   const condition = linkCondition(link);
   if (condition === 'cut') return silent('fault', 'cut');
-  if (condition === 'faulty') return silent('fault', linkFaultsInWords(link), 'faulty');
+  if (condition === 'faulty') return silent('fault', linkFaultsInWords(link), briefLinkFaults(link));
   if (condition === 'halfCut') {
     const { from, to } = link.forward.cut ? link.forward : link.backward;
     return silent('fault', `${briefName(from)} → ${briefName(to)} cut`, 'one-way');

@@ -1,4 +1,5 @@
-// The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything.
+// The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything, unless it gives a
+// delay or a loss.
 import { ArrowRight, Scissors } from 'lucide-react';
 import { memo, useState } from 'react';
 import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
@@ -20,6 +21,8 @@ import { signSize } from './sign.ts';
 
 const PRIORITY: readonly LinkSummary['kind'][] = ['fault', 'entries', 'heartbeat', 'idle'];
 const ICON_WIDTH = 14;
+/** With more slow or lossy links, all have their shortest labels. */
+const LONG_FAULT_LABELS_MAX = 3;
 const DOT = { width: 24, height: 24 };
 /** With more nodes, the lines between followers would hide those of the leader. */
 const NODES_WITH_ALL_LINES_MAX = 3;
@@ -118,15 +121,22 @@ function placeLabels(
   const labels = new Map<string, Box & { text: string | null }>();
   const rank = ({ summary }: DrawnLink) => PRIORITY.indexOf(summary.kind);
   const visible = links.filter(({ place }) => !place.crossesWall);
-  for (const { id, place, summary } of visible.sort((left, right) => rank(left) - rank(right))) {
-    for (const text of [...(summary.kind === 'idle' ? [] : summary.texts), null]) {
-      const size = text === null ? DOT : signSize(text);
-      const width = size.width + (text === null ? 0 : ICON_WIDTH);
-      const box = placeLabel(layout, place.path, { width, height: 24 }, [...reserved, ...labels.values()]);
-      if (box === null) continue;
-      labels.set(id, { ...box, text });
-      break;
-    }
+  const isFaulty = ({ link }: DrawnLink): boolean => linkCondition(link) === 'faulty';
+  const isCrowded = visible.filter(isFaulty).length > LONG_FAULT_LABELS_MAX;
+  for (const each of visible.sort((left, right) => rank(left) - rank(right))) {
+    const { id, place, summary } = each;
+    const shortest = isFaulty(each) ? (summary.texts.at(-1) ?? null) : null;
+    const texts = summary.kind === 'idle' || (isCrowded && isFaulty(each)) ? [] : summary.texts;
+    const sizeOf = (text: string | null) =>
+      text === null ? DOT : { width: signSize(text).width + (isFaulty(each) ? 0 : ICON_WIDTH), height: 24 };
+    const taken = [...reserved, ...labels.values()];
+    const [placed] = [...texts, shortest].flatMap((text) => {
+      const box = placeLabel(layout, place.path, sizeOf(text), taken);
+      return box === null ? [] : { ...box, text };
+    });
+    if (placed !== undefined) labels.set(id, placed);
+    else if (shortest !== null)
+      labels.set(id, { ...pointAt(place.path, 0.5), ...sizeOf(shortest), text: shortest });
   }
   return labels;
 }

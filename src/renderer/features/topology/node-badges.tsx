@@ -5,10 +5,10 @@ import type { ReactNode } from 'react';
 import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
-import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { faultName, linkFaultWords } from '../../../shared/action-text.ts';
 import { Explained } from '../../components/term.tsx';
-import { useActions, useRefusal } from '../../hooks/panel-context.tsx';
+import { useActions, useRefusal, useView } from '../../hooks/panel-context.tsx';
+import { useIsPresented } from '../../hooks/use-presentation.ts';
 import { useToldFaults } from '../../hooks/use-told-faults.ts';
 import { target } from '../../model/actions/action.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
@@ -23,7 +23,7 @@ export interface NodeBadgesProps {
   walledPeers: readonly NodeId[];
 }
 
-/** Shows the node's faults and its most important state. */
+/** Shows the node's label in a lesson, its faults and its most important state. */
 export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   const { perform } = useActions();
   const { nodeId } = node.process;
@@ -32,11 +32,16 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   const canRemove = useRefusal(clear) === null;
   const canResume = useRefusal(resume) === null;
   const recorded = useToldFaults().flatMap((fault) => (fault.nodeId === nodeId ? fault.text : []));
-  const links = node.links.filter(({ peer, effect }) => effect.kind !== 'cut' || !walledPeers.includes(peer));
-  const linkNames =
-    links.length > 1 && links.every(isRecordedCut)
-      ? [`${links.length} cut links`]
-      : links.map((fault) => faultName({ kind: 'link', links: [{ nodeId, fault }] }));
+  const label = useView(({ lesson }) => lesson?.labels?.[`n${nodeId}`]);
+  const isPresented = useIsPresented();
+  // A slowed link shows its own delay, which needs the room in a presented lesson.
+  const links = node.links.filter(({ peer, effect }) =>
+    effect.kind === 'delay' ? !isPresented : effect.kind !== 'cut' || !walledPeers.includes(peer),
+  );
+  const eachLink = links.map((fault) => faultName({ kind: 'link', links: [{ nodeId, fault }] }));
+  const peerCount = new Set(links.map(({ peer }) => peer)).size;
+  const isOneKind = peerCount > 1 && new Set(eachLink).size === 1;
+  const linkNames = isOneKind ? [`${peerCount} ${eachLink[0]}s`] : eachLink;
   const names = [...recorded, ...node.disk.map((fault) => faultName({ kind: 'disk', fault })), ...linkNames];
   const details = [...recorded, ...node.disk.map(diskFaultWords), ...links.map(linkFaultWords)].join('; ');
   const remove = (): void => {
@@ -44,6 +49,7 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   };
   return (
     <div className="node-badges">
+      {typeof label === 'string' ? <span className="chip node-label">{label}</span> : null}
       {content.cause === null ? null : (
         <Badge tone="bad" text={content.cause} title={node.process.exit?.reason ?? content.cause} />
       )}

@@ -136,3 +136,14 @@ export function cutPairs(links: readonly LinkState[]): [NodeId, NodeId][] {
 export function linkFaultsInWords({ forward, backward }: LinkState): string {
   return [...new Set([...forward.effects, ...backward.effects].map(linkEffectWords))].join(', ');
 }
+
+/** Returns the delay or else the loss, such as "20 ms". It lists both directions if they differ. */
+export function briefLinkFaults({ forward, backward }: LinkState): string {
+  const effects = [...forward.effects, ...backward.effects];
+  const delays = effects.flatMap((effect) => (effect.kind === 'delay' ? effect.delayMs : []));
+  const losses = effects.flatMap((effect) =>
+    effect.kind === 'loss' ? Math.round(100 * effect.probability) : [],
+  );
+  const [figures, unit] = delays.length > 0 ? [delays, 'ms'] : [losses, '% loss'];
+  return `${[...new Set(figures)].join('/')} ${unit}`;
+}

@@ -87,6 +87,45 @@ test('the end of a lesson leaves no request held, and its client usable', () =>
     3000,
   ));
 
+test("a step's period begins between the earlier commands and its own", () =>
+  takeLesson(
+    `title: Clients\nformat: 4\nlabels: { n1: Oslo }\nsteps:
+  - do: "alice: set x 1"
+  - say: Again.
+    period: new
+    do: ["alice: set x 2", "alice: set x 3"]`,
+    async () => {
+      const { lines, periodFrom, labels } = view.lesson;
+      const commands = lines.filter(({ kind }) => kind === 'did');
+      expect(commands.map(({ at }) => at >= periodFrom)).toEqual([false, true, true]);
+      expect(labels).toEqual({ n1: 'Oslo' });
+    },
+    3000,
+  ));
+
+test('a run without a reader warns of each fault that never struck', () =>
+  inVirtualTime(1, async () => {
+    await watch(await persistentMemoryCluster().launch());
+    try {
+      await allUp();
+      const lesson = parseLesson(`${HEAD}
+  - do: [lose-reply alice, lose-request Bob, "alice: set x 1", heal]
+  - do: hold-request carol`);
+      const warnings = [];
+      await host.rehearse(
+        lesson,
+        () => {},
+        ({ message }) => warnings.push(message),
+      );
+      expect(warnings).toEqual([
+        expect.stringMatching(/^line 4: "lose-request" never struck.* of Bob/),
+        expect.stringMatching(/^line 5: "hold-request" never struck.* of carol/),
+      ]);
+    } finally {
+      await host.close();
+    }
+  }));
+
 test.each([
   ['\n  - do: get x\n    pending: alice', 'alice sends none'],
   ['\n  - do:\n      - say: get ready', '"do" must be text'],

@@ -160,3 +160,14 @@ it('accepts a quoted integer, and still checks its range', () => {
   expect(lesson('5').nodes).toBe(5);
   for (const nodes of ['9', '3.5', '']) expect(() => lesson(nodes)).toThrow('an integer from 1 to 7');
 });
+
+it.each([
+  ['format: 3\nlabels: { n1: Oslo }\nsteps: [{say: a}]', '"labels" needs "format: 4"'],
+  ['format: 3\nsteps: [{do: get x, period: new}]', '"period" needs "format: 4"'],
+  ['format: 4\nlabels: { n4: Oslo }\nsteps: [{say: a}]', 'valid keys are n1, n2, n3'],
+  ['format: 4\nlabels: { n1: Llanfairpwllgwyngyll }\nsteps: [{say: a}]', '1 to 16 characters'],
+  ['format: 4\nsteps: [{say: a, period: new}]', 'in a step that has "do"'],
+  ['format: 4\nsteps: [{do: get x, period: true}]', 'must be "new"'],
+])('rejects the labels or the period in %j', (text, message) => {
+  expect(() => parseLesson(`title: x\n${text}`)).toThrow(message);
+});

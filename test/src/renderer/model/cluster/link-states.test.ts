@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { LinkFault } from '../../../../../engine/protocol/control/faults.ts';
 import type { ClusterItem, NodeView } from '../../../../../src/analysis/model/cluster-view.ts';
 import {
+  briefLinkFaults,
   linkCondition,
   linkFaultsInWords,
   linkStates,
@@ -85,6 +86,7 @@ test('delays of both ends add up; losses multiply what gets through', () => {
   );
   expect(linkCondition(link)).toBe('faulty');
   expect(linkFaultsInWords(link)).toBe('slowed by 60 ms, loses 75 %');
+  expect(briefLinkFaults(link)).toBe('60 ms');
   expect(link.faults.map(({ nodeId, fault }) => `${nodeId}:${fault.id}`)).toEqual([
     '1:s',
     '1:l',
