@@ -20,8 +20,14 @@ export function installFaults(
   node: ExtendedNode,
   { host, send, reportsRequests }: FaultOptions,
 ): NodeExtension {
-  const { clock, replica } = node;
+  const { clock, replica, raft, keyspace } = node;
   const reporter = reportsRequests ? new RequestReporter(clock, replica) : null;
+  // Only a leader's own entries count, because a restart applies the earlier ones again.
+  if (reporter !== null && keyspace.history !== null)
+    keyspace.history.onExpiry = (key, index) => {
+      if (raft.role === 'leader' && raft.log.entryAt(index)?.term === raft.currentTerm)
+        reporter.expired(key, index);
+    };
   const memory = new DeferredMemory(replica.clients);
   const striker = new Striker({
     node,

@@ -61,6 +61,8 @@ interface Page {
 
 export class ChangeHistory implements ChangeListener {
   readonly bytesMax: number;
+  /** Called for each key that expires, while the entry `revision` is applied. */
+  onExpiry: ((key: ByteString, revision: number) => void) | null = null;
   readonly #pages: Page[] = [];
   /** Position of the oldest change that is kept. */
   #head = 0;
@@ -104,6 +106,7 @@ export class ChangeHistory implements ChangeListener {
 
   removed(key: ByteString, revision: number, expired: boolean): void {
     this.#addKey(expired ? Type.expire : Type.delete, key, revision);
+    if (expired) this.onExpiry?.(key, revision);
   }
 
   flushed(revision: number): void {

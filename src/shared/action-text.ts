@@ -164,6 +164,7 @@ const PHRASES: { [K in Kind]: Phrases<K> } = {
     effect: 'was partitioned',
   },
   armClientFault: { label: "Arming a fault of a client's link", line: armedFaultText },
+  disarmClientFaults: { label: 'Disarming', line: () => "Disarmed a fault of a client's link" },
   clientFault: {
     label: "The fault of a client's link",
     line: strikeText,

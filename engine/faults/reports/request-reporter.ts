@@ -2,15 +2,19 @@
 // kills the node cannot overtake it.
 
 import type { Clock } from '../../platform/clock.ts';
-import type { ReplySummary, RequestReport, RequestSummary } from '../../protocol/control/request-report.ts';
+import type { ByteString } from '../../protocol/bytes/byte-string.ts';
+import type {
+  KeyExpiry,
+  ReplySummary,
+  RequestReport,
+  RequestSummary,
+} from '../../protocol/control/request-report.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { ClientConnection } from '../../server/requests/client-connection.ts';
 import type { Reply } from '../../server/requests/reply-ring.ts';
+import { Allowance } from './allowance.ts';
 import { ReportedRequest } from './reported-request.ts';
-
-/** A node reports this many requests in a burst, and then this many per second. It only counts the others. */
-const BURST_MAX = 100_000;
-const PER_SECOND_MAX = 2000;
+import { reportedName } from './request-text.ts';
 
 /** What a protocol knows about a request at its arrival. */
 export interface DescribedRequest extends RequestSummary, Pick<RequestReport, 'clientName' | 'fingerprint'> {
@@ -24,26 +28,29 @@ export class RequestReporter {
   #total = 0;
   #eventCount = 0;
   #isFlushDue = false;
-  #allowance = BURST_MAX;
-  #allowanceAt: number;
+  readonly #requestAllowance: Allowance;
+  readonly #expiryAllowance: Allowance;
+  readonly #expiries: KeyExpiry[] = [];
 
   constructor(clock: Clock, replica: Pick<Replica, 'recordNow' | 'commitTimeOf'>) {
     this.#clock = clock;
     this.#replica = replica;
-    this.#allowanceAt = clock.now();
+    this.#requestAllowance = new Allowance(clock);
+    this.#expiryAllowance = new Allowance(clock);
   }
 
   /** Counts a request. Returns its number, or null if it exceeds the rate. */
   admit(): number | null {
-    const now = this.#clock.now();
-    const earned = ((now - this.#allowanceAt) * PER_SECOND_MAX) / 1000;
-    this.#allowance = Math.min(BURST_MAX, this.#allowance + earned);
-    this.#allowanceAt = now;
     this.#total++;
     this.#scheduleFlush();
-    if (this.#allowance < 1) return null;
-    this.#allowance--;
-    return this.#total;
+    return this.#requestAllowance.take() ? this.#total : null;
+  }
+
+  /** Reports a key that the entry `index` has expired. */
+  expired(key: ByteString, index: number): void {
+    if (!this.#expiryAllowance.take()) return;
+    this.#expiries.push({ key: reportedName(key), at: this.commitTimeOf(index) ?? this.wallTime() });
+    this.#scheduleFlush();
   }
 
   /** Begins the report of an admitted request. */
@@ -79,6 +86,7 @@ export class RequestReporter {
       at,
       total: this.#total,
       reports,
+      ...(this.#expiries.length > 0 && { expiries: this.#expiries.splice(0) }),
     });
   }
 

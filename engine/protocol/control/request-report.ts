@@ -62,6 +62,11 @@ export interface RequestReport extends RequestSummary {
   fault?: RequestFault;
 }
 
+export interface KeyExpiry {
+  key: string;
+  at: number;
+}
+
 /** The requests that have changed since the previous such event. It is never recorded. */
 export interface RequestsEvent {
   type: 'requests';
@@ -72,4 +77,6 @@ export interface RequestsEvent {
   /** The number of requests that this process has received. */
   total: number;
   reports: readonly RequestReport[];
+  /** The keys that have expired on a leader, with the time of their entry's commit. */
+  expiries?: readonly KeyExpiry[];
 }

@@ -47,6 +47,8 @@ export type ActionDetails =
   | { kind: 'link'; links: readonly PlacedLink[] }
   | { kind: 'partition'; groups: readonly (readonly NodeId[])[] }
   | (ClientFaultRequest & { kind: 'armClientFault' })
+  /** Cancels the armed faults in `ends`. */
+  | { kind: 'disarmClientFaults' }
   /** An armed fault has struck a request at the node. */
   | (ClientFaultRequest & { kind: 'clientFault' })
   | (ClientFaultRequest & { kind: 'releaseRequest' })

@@ -2,6 +2,7 @@
 // This is a stored format and part of `quorumlab/testing`. Add only optional fields, and check them in `request-lines.ts`.
 
 import type {
+  KeyExpiry,
   ReplySummary,
   ReportedChanges,
   RequestFault,
@@ -42,6 +43,10 @@ export interface ClientRequest extends RequestSummary {
   repeatOf?: number;
   /** The fault of the client's link that struck the request. */
   fault?: RequestFault;
+  /** The expiries of its keys that happened before another request named them. */
+  expiries?: readonly KeyExpiry[];
+  /** Of a stale read: the index of a write of its keys that had been acknowledged, and that it did not see. */
+  missedIndex?: number;
   /** When the node exited while it held the request, which can then never be executed. */
   discardedAt?: number;
 }

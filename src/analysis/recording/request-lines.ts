@@ -67,6 +67,8 @@ export const isClientRequest = shape({
   noReply: oneOf(shape({ at: time, reason: text, isCertain: oneOf(true, false) }), undefined),
   repeatOf: oneOf(integer, undefined),
   fault: oneOf(fault, undefined),
+  expiries: oneOf(listOf(shape({ key: text, at: time })), undefined),
+  missedIndex: oneOf(integer, undefined),
   discardedAt: oneOf(time, undefined),
 });
 

@@ -115,6 +115,7 @@ export class ClientFaults {
       return;
     }
     if (declined !== undefined) {
+      this.#parts.actions.record({ kind: 'disarmClientFaults', nodeIds: [], ends: [triggerId] });
       this.#abandon(triggerId, `n${node} executed the request instead: ${declined}`);
       return;
     }
@@ -143,11 +144,23 @@ export class ClientFaults {
     return count;
   }
 
-  /** Disarms all faults. A request that a node has struck meanwhile still counts. `reason` completes the error of `struck`. */
-  async disarm(reason: string): Promise<void> {
-    const ids = this.armedActions;
+  /** Disarms the faults that wait for a client, or all faults, as an action of the user. Resolves to their number. */
+  async cancel(client?: string): Promise<number> {
+    const chosen = [...this.#armed].filter(
+      ([, { request }]) => client === undefined || request.client === client,
+    );
+    const ends = chosen.map(([id]) => id);
+    if (ends.length > 0)
+      await this.#parts.actions.run({ kind: 'disarmClientFaults', nodeIds: [], ends }, () =>
+        this.disarm('it was canceled', ends),
+      );
+    return ends.length;
+  }
+
+  /** Disarms faults, by default all. A request that a node has struck meanwhile still counts. `reason` completes the error of `struck`. */
+  async disarm(reason: string, ids = this.armedActions): Promise<void> {
     if (ids.length === 0) return;
-    for (const armed of this.#armed.values()) {
+    for (const armed of ids.flatMap((id) => this.#armed.get(id) ?? [])) {
       armed.token.revoke();
       armed.isRevoked = true;
     }

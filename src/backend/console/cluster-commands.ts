@@ -40,6 +40,8 @@ export interface ClusterCommandsOptions {
   loads: { start(request: WorkloadRequest): void; startDemo(): void; stop(): void };
   experiment: { start(series?: FailoverSeries): void; stop(): void };
   dismiss: () => void;
+  /** Returns the names of the clients that have sent a request. */
+  clientNames: () => Iterable<string>;
   setTiming: (timing: Timing) => Promise<void>;
   /** Resolves to the path of the old files, if they were kept. */
   reset: (keep?: boolean) => Promise<string | null>;
@@ -85,7 +87,8 @@ export class ClusterCommands {
         return done(await performFault(command, supervisor, view()));
       case 'clientFault':
       case 'releaseRequest':
-        return done(await performClientFault(command, supervisor.clientFaults));
+      case 'disarm':
+        return done(await performClientFault(command, supervisor.clientFaults, this.#clientNames()));
       case 'killLeader':
       case 'killLeaderRepeat':
       case 'killLeaderStop':
@@ -115,6 +118,13 @@ export class ClusterCommands {
       default:
         return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
     }
+  }
+
+  /** Returns the names of the clients that have sent a request, or are connected. */
+  #clientNames(): Set<string> {
+    const { view, clientNames } = this.#options;
+    const connected = view().nodes.flatMap(({ status }) => status?.outsideClients ?? []);
+    return new Set([...clientNames(), ...connected.flatMap(({ name }) => name || [])]);
   }
 
   /** A script cannot know which node has won an election, so a transfer to the leader succeeds. In step mode it is no move. */

@@ -82,6 +82,7 @@ export function createActionParts(context: Context): ActionParts {
     reset: context.reset,
     heal: (repair) => steps.heal(repair),
     dismiss: () => dismiss(context),
+    clientNames: () => context.requests.clientNames,
     setTiming: (timing) =>
       setTiming(context, { ...timing, scalesGracePeriod: recorder.view().lesson?.ended === null }),
   });

@@ -110,7 +110,11 @@ export function createObserverParts(
   events.on('process', ({ state, exit }) => {
     if (state === 'crashed' && exit?.killPoint) writes?.takeKillPoint(exit.killPoint);
   });
-  const requests = new RequestLog(entries, (item) => recorder.add(item));
+  const requests = new RequestLog({
+    entries,
+    acknowledged: judge.acknowledged,
+    record: (item) => recorder.add(item),
+  });
   events.on('events', (reported) => requests.takeEvents(reported));
   events.on('process', (process) => requests.takeProcess(process));
   const stored = losses.read();

@@ -3,7 +3,11 @@
 
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
-import type { RequestReport, RequestsEvent } from '../../../engine/protocol/control/request-report.ts';
+import type {
+  KeyExpiry,
+  RequestReport,
+  RequestsEvent,
+} from '../../../engine/protocol/control/request-report.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import {
   type ClientRequest,
@@ -14,10 +18,13 @@ import {
 } from '../../analysis/model/client-request.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { type ExitCause, exitCause } from '../../analysis/model/exit-cause.ts';
+import type { AcknowledgedWrites } from '../clients/acknowledged-writes.ts';
 import type { EntryPosition, EntryTracker } from './entry-tracker.ts';
 import { type RepeatCandidate, RepeatFinder, type ReportedConnection } from './repeats.ts';
 
 const GAPS_MAX = 1000;
+/** Of one request. A key that the app keeps writing can expire many times. */
+const EXPIRIES_MAX = 32;
 const PAGE_REQUESTS_MAX = 5000;
 const EXIT_TEXTS: Partial<Record<ExitCause, string>> = {
   killed: 'was killed',
@@ -45,10 +52,20 @@ interface Row extends RepeatCandidate {
   number: number;
   /** Ends the following of the request's entry. Set when that begins. */
   unfollow?: () => void;
+  /** Of a stale read: the index of the latest acknowledged write of its keys when its arrival was reported. */
+  writtenIndex: number;
+}
+
+interface RequestLogOptions {
+  entries: EntryTracker;
+  acknowledged: Pick<AcknowledgedWrites, 'indexOf'>;
+  record: (item: ClusterItem) => void;
+  requestsMax?: number;
 }
 
 export class RequestLog {
   readonly #entries: EntryTracker;
+  readonly #acknowledged: RequestLogOptions['acknowledged'];
   readonly #record: (item: ClusterItem) => void;
   readonly #requestsMax: number;
   readonly #reporters = new Map<NodeId, Reporter>();
@@ -56,6 +73,9 @@ export class RequestLog {
   readonly #rows = new Map<number, Row>();
   /** The changed rows of named clients that are not recorded yet. */
   readonly #unrecorded = new Set<Row>();
+  /** The latest request that names each key, and that of each client name. */
+  readonly #latestByKey = new Map<string, Row>();
+  readonly #latestByName = new Map<string, Row>();
   #repeats = new RepeatFinder<Row>();
   #isEmpty = true;
   #gaps: readonly ReportGap[] = [];
@@ -65,7 +85,8 @@ export class RequestLog {
   #connectionCount = 0;
   #version = 0;
 
-  constructor(entries: EntryTracker, record: (item: ClusterItem) => void, requestsMax = REQUESTS_MAX) {
+  constructor({ entries, acknowledged, record, requestsMax = REQUESTS_MAX }: RequestLogOptions) {
+    this.#acknowledged = acknowledged;
     this.#entries = entries;
     this.#record = record;
     this.#requestsMax = requestsMax;
@@ -74,6 +95,11 @@ export class RequestLog {
   /** Whether no other program has sent a request. */
   get isEmpty(): boolean {
     return this.#isEmpty;
+  }
+
+  /** The names of the clients that have a request in the list. */
+  get clientNames(): Iterable<string> {
+    return this.#latestByName.keys();
   }
 
   takeEvents(events: readonly NodeEvent[]): void {
@@ -119,6 +145,8 @@ export class RequestLog {
   clear(): void {
     for (const row of this.#rows.values()) row.unfollow?.();
     this.#rows.clear();
+    this.#latestByKey.clear();
+    this.#latestByName.clear();
     this.#repeats = new RepeatFinder();
     this.#isEmpty = true;
     this.#gaps = [];
@@ -149,11 +177,14 @@ export class RequestLog {
       // A request that is neither open nor new has been dropped.
       const row = reporter.open.get(report.number) ?? this.#add(node, reporter, report, at - event.at);
       if (row === null) continue;
-      this.#change(row, withReport(row.request, report, at - event.at));
+      const request = withReport(row.request, report, at - event.at);
+      if (row.writtenIndex > (request.read?.index ?? Infinity)) request.missedIndex = row.writtenIndex;
+      this.#change(row, request);
       this.#repeats.noteChange(row);
       this.#follow(row);
       if (report.reply !== undefined) reporter.open.delete(report.number);
     }
+    for (const expiry of event.expiries ?? []) this.#takeExpiry({ ...expiry, at: expiry.at + at - event.at });
     for (; this.#rows.size > this.#requestsMax; this.#firstId++) this.#drop(this.#firstId);
   }
 
@@ -180,7 +211,12 @@ export class RequestLog {
       ...(report.isStale && { isStale: report.isStale }),
       ...(report.isFromConsole && { isFromConsole: report.isFromConsole }),
     };
-    const row = { request, fingerprint, clientName, connection, version: 0, reporter, number };
+    const writtenIndex = report.isStale
+      ? Math.max(0, ...keys.map((key) => this.#acknowledged.indexOf(key)))
+      : 0;
+    const row = { request, fingerprint, clientName, connection, version: 0, reporter, number, writtenIndex };
+    for (const key of keys) this.#latestByKey.set(key, row);
+    if (clientName !== '') this.#latestByName.set(clientName, row);
     this.#rows.set(request.id, row);
     this.#repeats.add(row);
     this.#isEmpty &&= report.isFromConsole === true;
@@ -188,11 +224,21 @@ export class RequestLog {
     return row;
   }
 
+  /** Keeps an expiry with a request that names its key, so that a recording has the key only with that request. */
+  #takeExpiry(expiry: KeyExpiry): void {
+    const row = this.#latestByKey.get(expiry.key);
+    const earlier = row?.request.expiries ?? [];
+    if (row !== undefined && earlier.length < EXPIRIES_MAX)
+      this.#change(row, { ...row.request, expiries: [...earlier, expiry] });
+  }
+
   #drop(id: number): void {
     const row = this.#rows.get(id);
     if (row === undefined) return;
     this.#rows.delete(id);
     this.#repeats.remove(row);
+    for (const key of row.request.keys) if (this.#latestByKey.get(key) === row) this.#latestByKey.delete(key);
+    if (this.#latestByName.get(row.clientName) === row) this.#latestByName.delete(row.clientName);
     row.unfollow?.();
     row.reporter.open.delete(row.number);
   }

@@ -2,8 +2,8 @@
 import type { ClientRequest } from '../../analysis/model/client-request.ts';
 import { firstWhere } from '../../analysis/model/first-where.ts';
 
-/** The keys of these commands include some that they only read. */
-const PARTLY_READING: readonly string[] = ['txn', 'exec', 'copy'];
+/** Stands for every key among the changes of a write. */
+const ALL_KEYS = Symbol('all keys');
 
 /**
  * A write takes effect at its commit, and a read at the latest of its start, its release and the commit of the index that it saw.
@@ -41,13 +41,15 @@ export function effectTimes(requests: readonly ClientRequest[]): Map<ClientReque
 export class MissedWrites {
   readonly #times: ReadonlyMap<ClientRequest, number>;
   /** By key, in the order of their effects. */
-  readonly #writes = new Map<string, ClientRequest[]>();
+  readonly #writes = new Map<string | symbol, ClientRequest[]>();
+  readonly #indexes = new Set<number | undefined>();
 
   constructor(times: ReadonlyMap<ClientRequest, number>) {
     this.#times = times;
     const writes = [...times.keys()].filter(({ entry }) => entry !== undefined).reverse();
+    for (const { entry } of writes) this.#indexes.add(entry?.index);
     for (const write of writes.sort((left, right) => this.#timeOf(left) - this.#timeOf(right)))
-      for (const key of changedKeys(write)) {
+      for (const key of keysChangedBy(write)) {
         const others = this.#writes.get(key);
         if (others === undefined) this.#writes.set(key, [write]);
         else others.push(write);
@@ -55,14 +57,15 @@ export class MissedWrites {
   }
 
   /** Returns the latest write of the read's keys that took effect before the read began, at an index that it did not see. */
-  of({ read, keys, at }: ClientRequest): ClientRequest | undefined {
-    const latest = keys.flatMap((key) => {
+  of({ read, keys, at, missedIndex }: ClientRequest): ClientRequest | 'unlisted' | undefined {
+    const latest = [...keys, ALL_KEYS].flatMap((key) => {
       const writes = this.#writes.get(key) ?? [];
       return writes[firstWhere(writes, (write) => this.#timeOf(write) > at) - 1] ?? [];
     });
-    return latest
+    const listed = latest
       .filter(({ entry }) => (entry?.index ?? 0) > (read?.index ?? Infinity))
       .sort((left, right) => this.#timeOf(right) - this.#timeOf(left))[0];
+    return listed ?? (missedIndex === undefined || this.#indexes.has(missedIndex) ? undefined : 'unlisted');
   }
 
   #timeOf(write: ClientRequest): number {
@@ -70,6 +73,8 @@ export class MissedWrites {
   }
 }
 
-function changedKeys({ keys, command, isUnchanged }: ClientRequest): readonly string[] {
-  return isUnchanged || (keys.length > 1 && PARTLY_READING.includes(command)) ? [] : keys;
+/** A recording before 0.15.0 has no changed keys, so they are known only for a write that names one key. */
+function keysChangedBy({ keys, changedKeys, isUnchanged }: ClientRequest): readonly (string | symbol)[] {
+  if (changedKeys === 'all') return [ALL_KEYS];
+  return changedKeys ?? (isUnchanged || keys.length > 1 ? [] : keys);
 }

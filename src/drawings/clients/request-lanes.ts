@@ -9,7 +9,8 @@ import {
 import type { OrderWitness } from '../../analysis/model/cluster-view.ts';
 import { firstWhere } from '../../analysis/model/first-where.ts';
 import { effectTimes, MissedWrites } from './effect-times.ts';
-import type { LaneHistory, LaneOperation } from './lane-model.ts';
+import { expiryMarkers } from './expiry-markers.ts';
+import type { LaneHistory, LaneMarker, LaneOperation } from './lane-model.ts';
 import { requestDetail, requestNote, requestWords } from './request-words.ts';
 
 export interface ExcerptOptions {
@@ -32,6 +33,7 @@ export class RequestLanes {
   readonly #endTimes: number[];
   readonly #effectTimes: Map<ClientRequest, number>;
   readonly #laneNames: Map<string, string>;
+  readonly #expiries: readonly LaneMarker[];
   #missedWrites: MissedWrites | null = null;
 
   /** `all` is in the order of arrival. The named clients' requests before `namedFrom` belong to a previous cluster. */
@@ -39,6 +41,7 @@ export class RequestLanes {
     const requests = all.filter(({ isFromConsole, at }) => !isFromConsole || at >= namedFrom);
     this.#effectTimes = effectTimes(requests);
     this.#laneNames = laneNames(requests);
+    this.#expiries = expiryMarkers(requests);
     this.#groupRejections(requests);
     this.#endTimes = this.#requests.map((first) =>
       lastActivityOf(this.#rejections.get(first)?.at(-1) ?? first),
@@ -64,9 +67,16 @@ export class RequestLanes {
     );
     return {
       operations: chosen.map((request) => this.#withMissedWrite(request, now, witnesses)),
-      markers: [],
+      markers: this.#expiriesNear(middle, now, count),
       omitted: { earlier: end - chosen.length, later: known - end },
     };
+  }
+
+  #expiriesNear(middle: number, now: number, count: number): LaneMarker[] {
+    const position = firstWhere(this.#expiries, ({ at }) => at > middle);
+    return this.#expiries
+      .slice(Math.max(0, position - count), position + count)
+      .filter(({ at }) => at <= now);
   }
 
   #groupRejections(requests: readonly ClientRequest[]): void {
@@ -90,6 +100,8 @@ export class RequestLanes {
     if (!(operation.isStale || operation.isWitness) || operation.outcome !== 'ok') return operation;
     this.#missedWrites ??= new MissedWrites(this.#effectTimes);
     const write = this.#missedWrites.of(request);
+    if (write === 'unlisted')
+      return { ...operation, missed: write, note: `${operation.note}, missed a write` };
     return write === undefined ? operation : { ...operation, missed: this.#operation(write, now, witnesses) };
   }
 

@@ -75,7 +75,7 @@ export function requestNote(request: ClientRequest): string | undefined {
     isStale && 'stale read',
     appliedAs !== undefined ? 'deduplicated retry' : repeatOf !== undefined && 'retry',
     endNote(request),
-    isUnmet(request) && 'condition failed',
+    isUnmet(request) && !isInDoubt(request) && 'condition failed',
     request.isUnchanged && request.reply?.kind !== 'error' && 'changed nothing',
     entry?.fate === 'replaced' && 'never committed',
   ];

@@ -16,15 +16,20 @@ export const ANY_CLIENT = 'any client';
 export function clientActions(lane: string, { clientFaults = [] }: ClusterView): ActionEntry[] {
   const isNamed = lane !== ANY_CLIENT && !/^#\d+$/.test(lane);
   const selection = isNamed ? { client: lane } : {};
-  const isHeld = clientFaults.some(
-    (each) => each.kind === 'clientFault' && (!isNamed || each.client === lane),
-  );
+  const own = clientFaults.filter(({ client }) => !isNamed || client === lane);
+  const isHeld = own.some(({ kind }) => kind === 'clientFault');
+  const isArmed = own.some(({ kind }) => kind === 'armClientFault');
+  const disarm: Action = {
+    label: isNamed ? 'Disarm the fault' : 'Disarm the faults of all clients',
+    command: { type: 'disarm', ...selection },
+  };
   return [
     ...(isNamed ? [] : [{ note: 'This client has no name, so a fault strikes any client' }]),
     ...CLIENT_FAULTS.map(
       (fault): Action => ({ ...TEXTS[fault], command: { type: 'clientFault', fault, ...selection } }),
     ),
     SEPARATOR,
+    ...(isArmed ? [disarm] : []),
     {
       label: 'Release the held request',
       command: { type: 'releaseRequest', ...selection },

@@ -77,4 +77,13 @@ export const CLIENT_FAULT_COMMANDS = [
     examples: ['release-request alice', 'release-request'],
     parse: (help, [client]) => ({ type: 'releaseRequest', ...clientOf(help, client) }),
   }),
+  defineCommand('disarm', {
+    schema: ({ string }) => ({ client: string().min(1).optional() }),
+    traits: TRAITS,
+    name: 'disarm',
+    arguments: [CLIENT],
+    summary: "Cancel the faults that wait for a client's request, or those of all clients.",
+    examples: ['disarm alice', 'disarm'],
+    parse: (help, [client]) => ({ type: 'disarm', ...clientOf(help, client) }),
+  }),
 ];

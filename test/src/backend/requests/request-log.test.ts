@@ -15,7 +15,7 @@ const WRITE = { command: 'incr', text: 'incr a', keys: ['a'], isWrite: true, cli
 
 function setUp(requestsMax?) {
   const entries = new EntryTracker(null);
-  const log = new RequestLog(entries, () => {}, requestsMax);
+  const log = new RequestLog({ entries, acknowledged: { indexOf: () => 0 }, record: () => {}, requestsMax });
   const mirror = new RequestMirror({ call: async (_, { since }) => log.changesSince(since) });
   const counts = new Map();
   const report = (nodeId, reports, event = {}) => {

@@ -240,6 +240,47 @@ test('a held request enters every later period until its node exits', () =>
     expect((await drawAfterWrites()).lanes.map(({ client }) => client)).toEqual(['bob']);
   }));
 
+test('a stale read misses the writes that changed its key, with or without a lane', () =>
+  onCluster(1, async () => {
+    const follower = `n${nodeIds().find((nodeId) => nodeId !== leaderId())}`;
+    await run('bulk-set x=1 y=1 z=1');
+    await sleep(500);
+    for (const line of [`partition ${follower}`, 'alice: txn if x exists then set y 2', 'set z 2'])
+      await run(line);
+    await sleep(10);
+    for (const key of ['x', 'y', 'z']) await run(`bob: at ${follower} get ${key} --stale`);
+    const reads = historyOf(await readRequests()).operations.filter(({ isStale }) => isStale);
+    expect(reads.map(({ missed, note }) => [missed?.client ?? missed, note])).toEqual([
+      [undefined, 'stale read'],
+      ['alice', 'stale read'],
+      ['unlisted', 'stale read, missed a write'],
+    ]);
+  }));
+
+test('the expiry of a key is one marker, if a request names the key', () =>
+  onCluster(1, async () => {
+    await run('alice: set lock a --ttl 1s');
+    await run('set other b --ttl 1s');
+    await sleep(3000);
+    for (const nodeId of nodeIds()) await run(`restart n${nodeId}`);
+    await sleep(3000);
+    const { markers, operations } = historyOf(await readRequests());
+    expect(markers).toMatchObject([{ kind: 'expiry', text: 'lock expired' }]);
+    expect(markers[0].at - operations[0].from).toBeGreaterThanOrEqual(1000 - 1);
+  }));
+
+test('a fault for an unknown client lists the known ones, and stays armed until it is disarmed', () =>
+  onCluster(1, async () => {
+    await run('alice: set x 1');
+    expect(await run('lose-reply Alice')).toContain('No client named "Alice" has connected yet, only alice.');
+    expect(await run('lose-request alice')).not.toContain('No client');
+    expect(await run('disarm alice')).toBe('Disarmed 1 fault');
+    expect(await run('alice: redis incr x')).toContain('2');
+    await sleep(500);
+    expect(view.clientFaults).toMatchObject([{ client: 'Alice' }]);
+    await expect(run('disarm alice')).rejects.toThrow('No fault waits for a request of alice');
+  }));
+
 test('a held read takes effect at its release', () =>
   onCluster(1, async () => {
     await run('hold-request zoe');

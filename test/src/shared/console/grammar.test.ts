@@ -76,6 +76,7 @@ describe('a console line becomes a command', () => {
       'lose-reply alice --key sold --nth 2',
       { type: 'clientFault', fault: 'lose-reply', client: 'alice', key: 'sold', nth: 2 },
     ],
+    ['disarm alice', { type: 'disarm', client: 'alice' }],
     ['release-request', { type: 'releaseRequest' }],
     ['kill N1', { type: 'kill', target: { kind: 'node', nodeId: 1 } }],
     ['restart 2', { type: 'restart', target: { kind: 'node', nodeId: 2 } }],
