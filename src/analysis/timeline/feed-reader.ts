@@ -98,6 +98,7 @@ export class FeedReader {
         election ??
         this.#effectOf(item) ??
         this.#faultOfAlarm(item) ??
+        this.#outageOfStart(item) ??
         this.#reconnectionOf(item) ??
         nearestDraft(item, this.#all) ??
         this.#disconnectionOf(item);
@@ -337,6 +338,14 @@ export class FeedReader {
     const isOnIt = (fault: FaultDraft) =>
       hasDiskFault(fault, nodeId) && fault.from <= at && isNear(fault, at);
     return this.#faults.findLast(isOnIt);
+  }
+
+  /** A start belongs to the node's downtime, although a fault that has outlasted the process can be as near. */
+  #outageOfStart(item: FeedItem): Draft | undefined {
+    if (item.source !== 'node' || item.event.type !== 'started') return undefined;
+    const isDowntime = (outage: OutageDraft): boolean =>
+      outage.nodes.has(item.nodeId) && outage.from <= item.at && isNear(outage, item.at);
+    return this.#outages.findLast(isDowntime);
   }
 
   #explain(election: ElectionDraft, loose: readonly FeedItem[]): void {
