@@ -107,11 +107,12 @@ function effectOf(result: IncidentStatus, view: ClusterView, hasOneCause: boolea
   return `${name} is ${election ? '' : 'still '}the leader.`;
 }
 
-/** Returns the nodes that have lagged since an active fault of theirs began. */
+/** Returns the nodes with an active fault that have begun to lag since the latest one. */
 function nodesBehind({ activeFaults, observations }: IncidentStatus): NodeId[] {
+  const since = activeFaults.at(-1)?.at ?? Infinity;
   return observations
-    .filter(({ kind }) => kind === 'lagging')
-    .filter(({ nodeId, at }) => activeFaults.some((fault) => fault.nodeId === nodeId && fault.at <= at))
+    .filter(({ kind, at }) => kind === 'lagging' && at >= since)
+    .filter(({ nodeId }) => activeFaults.some((fault) => fault.nodeId === nodeId))
     .map(({ nodeId }) => nodeId);
 }
 

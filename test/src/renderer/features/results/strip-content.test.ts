@@ -325,6 +325,23 @@ test.each([
   expect(stripOf(view, stripOf(view).key)).toMatchObject({ kind: 'advice', story });
 });
 
+test.each([
+  [START + 20, 'n1 and n3 fell behind.'],
+  [START + 5, 'n3 fell behind.'],
+])('names the slow nodes that have lagged since the latest fault (n1 at %i)', (at, sentence) => {
+  const slow = { kind: 'disk', fault: namedDiskFault('sync-delay'), endedAt: null };
+  const faults = [
+    { ...slow, nodeId: 1, at: START },
+    { ...slow, nodeId: 3, at: START + 10 },
+  ];
+  const observations = [
+    { kind: 'lagging', nodeId: 1, at },
+    { kind: 'lagging', nodeId: 3, at: START + 20 },
+  ];
+  const { headline } = stripOf(viewAfter(incident({ endedAt: null, faults, observations })));
+  expect(headline).toContain(`fsync. ${sentence}`);
+});
+
 test('the advice to kill the leader appears before the first action', () => {
   expect(stripOf(viewAfter()).story).toEqual([expect.stringContaining('Choose Kill leader')]);
 });
