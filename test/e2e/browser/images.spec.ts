@@ -50,6 +50,22 @@ async function expectImageOf(part: Locator, name: string): Promise<void> {
   expect.soft(image.difference, `pixels of ${name}`).toBeLessThan(0.35);
 }
 
+/** On the screen, only the upper chart labels the markers. */
+async function expectLabeledMarkers(chart: Locator, name: string): Promise<void> {
+  const labels = await chart.evaluateHandle((figure) => {
+    const seen = new Set<string>();
+    new MutationObserver(() => {
+      for (const label of figure.querySelectorAll('[data-testid=chart-marker]')) seen.add(label.textContent);
+    }).observe(figure, { childList: true, subtree: true });
+    return seen;
+  });
+  const download = chart.page().waitForEvent('download');
+  await new PanelPage(chart.page()).chooseFrom('More actions', 'Save image…', name);
+  await (await download).saveAs(test.info().outputPath('chart.png'));
+  expect(await labels.evaluate((seen) => [...seen].join())).toContain('killed');
+  await expect(chart.getByTestId('chart-marker')).toHaveCount(0);
+}
+
 for (const { colorScheme, isPresented, viewport } of [
   { colorScheme: 'light', isPresented: false, viewport: { width: 1440, height: 900 } },
   { colorScheme: 'dark', isPresented: true, viewport: { width: 1280, height: 720 } },
@@ -64,8 +80,9 @@ for (const { colorScheme, isPresented, viewport } of [
     await page.goto(pathToFileURL(output).href);
     await expect(page.getByTestId('election-sequence')).toBeVisible();
     if (isPresented) await page.getByRole('button', { name: 'Present' }).click();
-    for (const name of ['Nodes', 'Drawing', 'Throughput', 'Replication lag'])
+    for (const name of ['Nodes', 'Drawing', 'Throughput'])
       await expectImageOf(page.getByRole('figure', { name }), name);
     await expectImageOf(page.locator('#root'), 'Whole window');
+    await expectLabeledMarkers(page.getByRole('figure', { name: 'Replication lag' }), 'Replication lag');
   });
 }
