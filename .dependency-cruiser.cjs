@@ -62,7 +62,7 @@ const AREAS = {
   'src/checkers': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
   'src/drawings': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
   'src/playback': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
-  'src/sandbox': { uses: REPLICA, packages: ['acorn', 'tinyqueue'] },
+  'src/sandbox': { uses: [...REPLICA, 'engine/faults'], packages: ['acorn', 'tinyqueue'] },
   'src/sandbox/memory': { uses: [...REPLICA, 'engine/faults'], packages: ['tinyqueue'] },
   'src/cluster': {
     uses: [...CLUSTER, 'src/sandbox', 'src/shared/usage-error.ts'],

@@ -2,13 +2,20 @@
 // is armed, it withholds the replies to each read until no request of that read can be struck any more.
 
 import type { ByteStream } from '../platform/byte-stream.ts';
+import type { RejectedCommand } from '../server/redis/dispatcher.ts';
 import type { ClientConnection } from '../server/requests/client-connection.ts';
-import type { ConnectionHook, ReceivedRequest, RejectedCommand } from '../server/requests/connection-hook.ts';
+import type { ConnectionHook } from '../server/requests/connection-hook.ts';
 import type { Reply } from '../server/requests/reply-ring.ts';
 import type { DeferredMemory } from './deferred-memory.ts';
 import { FollowedRequest } from './followed-request.ts';
 import { describeRejected, rejectedNameOf } from './reports/describe-resp.ts';
-import { describe, detailsOf, isReported, type RequestDetails } from './reports/request-details.ts';
+import {
+  describe,
+  detailsOf,
+  isReported,
+  type Received,
+  type RequestDetails,
+} from './reports/request-details.ts';
 import type { DescribedRequest, RequestReporter } from './reports/request-reporter.ts';
 import { WithholdingStream } from './withholding-stream.ts';
 
@@ -61,7 +68,7 @@ export class FaultyConnection implements ConnectionHook {
     return this.#isDiscarding;
   }
 
-  received(received: ReceivedRequest): boolean {
+  received(received: Received): boolean {
     if (!isReported(received)) return false;
     const { striker, reporter } = this.parts;
     const { name } = this.connection;

@@ -4,9 +4,9 @@ import { type ByteString, readByteString, textFromByteString } from '../../proto
 import type { ReplySummary } from '../../protocol/control/request-report.ts';
 import { quoted } from '../../protocol/operations/command-text.ts';
 import { keyPositions } from '../../protocol/redis/command-table.ts';
+import type { RejectedCommand } from '../../server/redis/dispatcher.ts';
 import { rejectedName, unsupportedReason } from '../../server/redis/errors.ts';
 import type { BoundCommand, Queued, RespSession } from '../../server/redis/session.ts';
-import type { RejectedCommand } from '../../server/requests/connection-hook.ts';
 import type { DescribedRequest } from './request-reporter.ts';
 import { fingerprintOf, reportedKeys, reportedName, reportedText, reportedWord } from './request-text.ts';
 

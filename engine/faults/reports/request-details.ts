@@ -2,13 +2,16 @@
 
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import type { ArrivedWrite } from '../../protocol/control/sweep.ts';
+import type { ReceivedJson } from '../../server/json-lines/requests.ts';
+import type { ReceivedResp } from '../../server/redis/dispatcher.ts';
 import { argvOf } from '../../server/redis/parser.ts';
-import type { JsonRequest, ReceivedRequest, RespRequest } from '../../server/requests/connection-hook.ts';
 import { flagsOf, operationOf, operationsOf } from '../sweep/write-operations.ts';
 import * as json from './describe-json.ts';
 import * as resp from './describe-resp.ts';
 import type { DescribedRequest } from './request-reporter.ts';
 import { fingerprintOf } from './request-text.ts';
+
+export type Received = ReceivedJson | ReceivedResp;
 
 /** A read or write of keys that the node is about to execute. A transaction is one request. */
 export interface RequestDetails {
@@ -19,24 +22,24 @@ export interface RequestDetails {
   describeWrite(): Pick<ArrivedWrite, 'operations' | 'content' | 'sequence'>;
 }
 
-export function isReported(received: ReceivedRequest): boolean {
+export function isReported(received: Received): boolean {
   return received.protocol === 'resp'
     ? resp.isReported(received.bound, received.session)
     : json.isReported(received.request);
 }
 
-export function describe(received: ReceivedRequest, connectionName: string): DescribedRequest {
+export function describe(received: Received, connectionName: string): DescribedRequest {
   return received.protocol === 'resp'
     ? resp.describeRequest({ bound: received.bound, argv: argvOf(received.args) }, received.session)
     : json.describeRequest(received.request, connectionName);
 }
 
 /** Returns null if no fault can strike the request, because it is only redirected, a WATCH or an aborted EXEC. */
-export function detailsOf(received: ReceivedRequest, connectionName: string): RequestDetails | null {
+export function detailsOf(received: Received, connectionName: string): RequestDetails | null {
   return received.protocol === 'resp' ? respDetails(received) : jsonDetails(received, connectionName);
 }
 
-function jsonDetails({ request, isRedirected }: JsonRequest, connectionName: string): RequestDetails | null {
+function jsonDetails({ request, isRedirected }: ReceivedJson, connectionName: string): RequestDetails | null {
   if (isRedirected) return null;
   return {
     description: json.describeRequest(request, connectionName),
@@ -51,7 +54,7 @@ function jsonDetails({ request, isRedirected }: JsonRequest, connectionName: str
   };
 }
 
-function respDetails({ bound, args, session }: RespRequest): RequestDetails | null {
+function respDetails({ bound, args, session }: ReceivedResp): RequestDetails | null {
   const request = { bound, argv: argvOf(args) };
   const commands = resp.executedCommands(request, session);
   if (commands.length === 0) return null;

@@ -27,7 +27,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
 import type { ClusterTime } from '../requests/cluster-time.ts';
-import type { DeferredRequest } from '../requests/connection-hook.ts';
+import type { DeferredRequest, ReceivedRequest } from '../requests/connection-hook.ts';
 import { OwedReplies } from '../requests/pending-replies.ts';
 import { ANY_REPLY_BYTES, replyBytesOf, valueBytesOf, valueBytesWritten } from '../requests/reply-size.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
@@ -75,6 +75,14 @@ export interface JsonRequestsOptions {
 }
 
 type DataRequest = WriteRequest | JsonRead;
+
+export interface ReceivedJson extends ReceivedRequest {
+  protocol: 'jsonLines';
+  request: DataRequest;
+  /** The node will only reply with the leader's address. */
+  isRedirected: boolean;
+}
+
 /** Where the reply goes: a slot of the connection that the request came on. */
 type Place = ReplyTo & { connection: JsonConnection };
 
@@ -205,18 +213,21 @@ export class JsonRequests {
   }
 
   #takeData(request: DataRequest, to: Place, bytes: number): void {
-    const { connection, slot } = to;
-    const isDeferred =
-      hasHook(connection) &&
-      connection.hook?.received({
-        protocol: 'jsonLines',
-        request,
-        isRedirected: this.#isRedirected(request),
-        slot,
-        bytes,
-        defer: () => this.#defer(request, to, connection),
-      });
+    const { connection } = to;
+    const isDeferred = hasHook(connection) && this.#offerToHook(request, to, bytes, connection);
     if (!isDeferred) this.#execute(request, to);
+  }
+
+  #offerToHook(request: DataRequest, to: Place, bytes: number, connection: ClientConnection): boolean {
+    const received: ReceivedJson = {
+      protocol: 'jsonLines',
+      request,
+      isRedirected: this.#isRedirected(request),
+      slot: to.slot,
+      bytes,
+      defer: () => this.#defer(request, to, connection),
+    };
+    return connection.hook?.received(received) === true;
   }
 
   #defer(request: DataRequest, to: Place, connection: ClientConnection): DeferredRequest {

@@ -3,7 +3,12 @@
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import { refusalOfWrite } from '../../protocol/operations/write-limits.ts';
 import { arityError, arityFits, subcommandError } from '../../protocol/redis/command-table.ts';
-import type { DeferredRequest } from '../requests/connection-hook.ts';
+import type {
+  ConnectionHook,
+  DeferredRequest,
+  HookedRequest,
+  ReceivedRequest,
+} from '../requests/connection-hook.ts';
 import type { CommandIndex } from './command-index.ts';
 import { abort, failWatch } from './commands/transactions.ts';
 import { rejectedName, unsupportedReason } from './errors.ts';
@@ -34,6 +39,22 @@ const PATTERN_BYTES_MAX = 128 * 1024;
 const PATTERNS_TOO_LONG = `ERR more than ${PATTERN_BYTES_MAX} bytes of patterns in one command or transaction`;
 /** A transaction's description names this many of its rejected commands. */
 const REJECTED_MAX = 10;
+
+export interface ReceivedResp extends ReceivedRequest {
+  protocol: 'resp';
+  session: RespSession;
+  bound: BoundCommand;
+  /** Valid only during the hook's call. */
+  args: RespArgs;
+}
+
+export interface RejectedCommand extends HookedRequest {
+  protocol: 'resp';
+  session: RespSession;
+  /** Null if the command is unknown. */
+  bound: BoundCommand | null;
+  argv: readonly ByteString[];
+}
 
 export class RespDispatcher implements RespSink {
   readonly #session: RespSession;
@@ -78,7 +99,14 @@ export class RespDispatcher implements RespSink {
       else this.#reject(bound, args, refusal);
       return;
     }
-    const isDeferred = session.hook?.received({
+    const { hook } = session;
+    if (hook === null || !this.#offerToHook(hook, bound, args)) this.#execute(bound, args);
+  }
+
+  /** Returns true if the hook has deferred the command. */
+  #offerToHook(hook: ConnectionHook, bound: BoundCommand, args: RespArgs): boolean {
+    const session = this.#session;
+    const received: ReceivedResp = {
       protocol: 'resp',
       session,
       bound,
@@ -86,8 +114,8 @@ export class RespDispatcher implements RespSink {
       slot: session.connection.nextSlot,
       bytes: args.requestBytes + (session.transaction?.bytes ?? 0),
       defer: () => this.#defer(bound, args),
-    });
-    if (!isDeferred) this.#execute(bound, args);
+    };
+    return hook.received(received);
   }
 
   #defer(bound: BoundCommand, args: RespArgs): DeferredRequest {
@@ -116,7 +144,9 @@ export class RespDispatcher implements RespSink {
 
   #notifyRejected(bound: BoundCommand | null, argv: readonly ByteString[]): void {
     const session = this.#session;
-    session.hook?.rejected({ slot: session.connection.nextSlot, session, bound, argv });
+    const slot = session.connection.nextSlot;
+    const command: RejectedCommand = { protocol: 'resp', slot, session, bound, argv };
+    session.hook?.rejected(command);
   }
 
   #misuseOf({ spec, isWrite, hasPatterns }: BoundCommand, args: RespArgs): string | null {

@@ -2,12 +2,7 @@
 
 import type { ChangedKeys } from '../../kv/change-history.ts';
 import type { ByteStream } from '../../platform/byte-stream.ts';
-import type { ByteString } from '../../protocol/bytes/byte-string.ts';
-import type { WriteRequest } from '../../protocol/json-lines/line.ts';
 import type { Entry } from '../../raft/types.ts';
-import type { JsonRead } from '../json-lines/session.ts';
-import type { RespArgs } from '../redis/parser.ts';
-import type { BoundCommand, RespSession } from '../redis/session.ts';
 import type { Reply } from './reply-ring.ts';
 
 export interface ConnectionHook {
@@ -18,7 +13,7 @@ export interface ConnectionHook {
   /** Returns true if the hook has deferred the request. Otherwise the protocol executes it. */
   received(request: ReceivedRequest): boolean;
   /** Called before the error reply to a Redis command that is not executed. */
-  rejected(command: RejectedCommand): void;
+  rejected(request: HookedRequest): void;
   /** Returns the receiver of a request's progress, if it has one. */
   progressOf(slot: number): RequestProgress | undefined;
   /** Called with each encoded reply before it is written, and also after the close. */
@@ -32,39 +27,21 @@ export interface ConnectionHook {
   detached(): void;
 }
 
-/** A request that is about to be executed. */
-export type ReceivedRequest = (JsonRequest | RespRequest) & {
+/** A request that is not answered yet. Its protocol adds the content, as `ReceivedJson` and `ReceivedResp` do. */
+export interface HookedRequest {
+  protocol: 'jsonLines' | 'resp';
   /** The slot of its reply. */
   slot: number;
+}
+
+/** A request that is about to be executed. */
+export interface ReceivedRequest extends HookedRequest {
   bytes: number;
   /**
    * Makes the request and the later ones of its connection wait. The caller accounts for the request's memory until it
    * executes it. Valid only during `received`.
    */
   defer(): DeferredRequest;
-};
-
-export interface JsonRequest {
-  protocol: 'jsonLines';
-  request: WriteRequest | JsonRead;
-  /** The node will only reply with the leader's address. */
-  isRedirected: boolean;
-}
-
-export interface RespRequest {
-  protocol: 'resp';
-  session: RespSession;
-  bound: BoundCommand;
-  /** Valid only during `received`. */
-  args: RespArgs;
-}
-
-export interface RejectedCommand {
-  slot: number;
-  session: RespSession;
-  /** Null if the command is unknown. */
-  bound: BoundCommand | null;
-  argv: readonly ByteString[];
 }
 
 export interface DeferredRequest {
