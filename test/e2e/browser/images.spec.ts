@@ -62,7 +62,7 @@ async function expectLabeledMarkers(chart: Locator, name: string): Promise<void>
   const download = chart.page().waitForEvent('download');
   await new PanelPage(chart.page()).chooseFrom('More actions', 'Save image…', name);
   await (await download).saveAs(test.info().outputPath('chart.png'));
-  expect(await labels.evaluate((seen) => [...seen].join())).toContain('killed');
+  expect(await labels.evaluate((seen) => [...seen].join())).toContain('elected');
   await expect(chart.getByTestId('chart-marker')).toHaveCount(0);
 }
 
