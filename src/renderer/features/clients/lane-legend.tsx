@@ -27,7 +27,7 @@ export function LaneLegend({ layout, hiddenLanes, onEarlier, onLatest, onProof }
   const { operations = [], earlierCount = 0, laterCount = 0 } = layout ?? {};
   const symbols = SYMBOLS.filter(([, isUsedBy]) => operations.some(isUsedBy));
   const scope = [
-    hiddenLanes > 0 && `${count(hiddenLanes)} more ${hiddenLanes === 1 ? 'client' : 'clients'} below`,
+    hiddenLanes > 0 && `${count(hiddenLanes)} more ${hiddenLanes === 1 ? 'client' : 'clients'}`,
     isSimulated && 'simulated',
     'not to scale',
   ];

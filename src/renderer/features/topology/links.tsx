@@ -135,7 +135,8 @@ function placeLabels(
       return box === null ? [] : { ...box, text };
     });
     if (placed !== undefined) labels.set(id, placed);
-    else if (shortest !== null)
+    // The badge of a node that is down needs the room.
+    else if (shortest !== null && each.link.runs.a && each.link.runs.b)
       labels.set(id, { ...pointAt(place.path, 0.5), ...sizeOf(shortest), text: shortest });
   }
   return labels;

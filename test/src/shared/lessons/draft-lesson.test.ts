@@ -66,6 +66,13 @@ it.each([
   expect(steps.flatMap((step) => step.do)).toEqual([...setup, 'set order paid', 'get order']);
 });
 
+it('the step of a held write is announced with its hold', () => {
+  const write = { ...typed('alice: set x 1', 1100), to: 1505 };
+  const lines = [typed('hold-request alice', 1000), write, typed('release-request', 1500)];
+  const { steps } = parseLesson(draftLesson(lines, { viewAt, now: 1900, canSetTimeouts: true }));
+  expect(steps.at(-1)).toMatchObject({ say: 'The lesson runs "hold-request alice".', background: [2] });
+});
+
 /** n1 leads until it dies at 2000; n2 leads from 2400 on. */
 function viewAt(at: number) {
   const isDead = at > 2000;

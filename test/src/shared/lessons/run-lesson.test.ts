@@ -460,7 +460,10 @@ it('runs later commands while a background command waits, and fails with its rep
       return { ok: ok || line === 'restart n2', lines: [] };
     };
     const lesson = parseLesson('title: x\nsteps:\n  - do: [set a 1, restart n2]\n    background: 1');
-    expect(await runLesson(lesson, clusterOf(0, { execute }).cluster, () => {})).toBe(ok);
+    const events = [];
+    const tell = ({ type, line }) => void events.push(`${type} ${line}`);
+    expect(await runLesson(lesson, clusterOf(0, { execute }).cluster, tell)).toBe(ok);
+    expect(events).toEqual(['sent set a 1', 'done restart n2', 'done set a 1']);
   }
   expect(() => parseLesson('title: x\nsteps:\n  - do: set a 1\n    background: 1')).toThrow(
     'positions in "do"',
