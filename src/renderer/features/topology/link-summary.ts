@@ -12,7 +12,7 @@ import { milliseconds } from '../../model/text/format.ts';
 import { type ActivityState, laneOf } from '../../store/activity-store.ts';
 
 /** A link whose round trip takes this much longer than the cluster's slowdown explains is labeled with that time. */
-const SLOW_ROUND_TRIP_MS = 100;
+const SLOW_ROUND_TRIP_MS = 200;
 
 export interface LinkSummary {
   kind: 'fault' | 'entries' | 'heartbeat' | 'idle';
