@@ -49,7 +49,9 @@ export class CountedKill implements ArmedWrites, LoopHook {
       isSettled = true;
     };
     request.listener = { appended: settle, answered: settle };
-    if (position >= this.#trigger.nth) request.executeAlone();
+    // Another node may have been killed already, while the parent is blocked and cannot disarm this one.
+    const { nth, tokenPath } = this.#trigger;
+    if (position >= nth && this.#parts.host.isUnclaimed(tokenPath)) request.executeAlone();
     else request.execute();
   }
 

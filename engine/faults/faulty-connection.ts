@@ -1,5 +1,6 @@
 // The hook of one client connection. It follows the requests that are reported or that a fault may strike. While a fault
-// is armed, it withholds the replies to each read until no request of that read can be struck any more.
+// is armed, it withholds the replies to the latest read, so that a strike can discard them. For a fault of a client's link,
+// they wait until the connection's next flush. For a kill or a sweep, they wait until all writes of the read have results.
 
 import type { ByteStream } from '../platform/byte-stream.ts';
 import type { RejectedCommand } from '../server/redis/dispatcher.ts';
@@ -28,6 +29,8 @@ export interface ConnectionParts {
   memory: DeferredMemory;
   striker: {
     readonly isArmed: boolean;
+    /** Whether a kill or a sweep is armed. */
+    readonly followsWrites: boolean;
     take(request: FollowedRequest, details: RequestDetails): void;
     rejected(command: string): void;
   };
@@ -42,20 +45,20 @@ export class FaultyConnection implements ConnectionHook {
   /** The replies from this slot on do not leave. */
   #withheldFrom = Number.POSITIVE_INFINITY;
   #isDiscarding = false;
-  #isDetached = false;
   /** The slot of the latest request on keys, or -1 during the client's handshake. */
   #lastSlot = -1;
-  #hasWriteInRead = false;
+  /** The slot of the last followed write of the latest read, or -1. */
+  #lastWriteSlot = -1;
+  #isReadPutOff = false;
+  #latest: FollowedRequest | undefined;
   #waiters: { lastSlot: number; run(): void }[] = [];
 
   constructor(connection: ClientConnection, socket: ByteStream, parts: ConnectionParts) {
     this.connection = connection;
     this.parts = parts;
     this.stream = new WithholdingStream(socket, {
-      readBegins: () => this.#beginRead(),
-      readEnds: () => this.#releaseFinishedRead(),
       sending: () => parts.reporter?.flush(),
-      closing: () => this.releaseReplies(),
+      closing: () => this.#release(),
     });
   }
 
@@ -68,6 +71,20 @@ export class FaultyConnection implements ConnectionHook {
     return this.#isDiscarding;
   }
 
+  readBegins(): void {
+    if (this.#isReadPutOff) return;
+    const { connection } = this;
+    this.#lastWriteSlot = -1;
+    this.#release();
+    if (!this.parts.striker.isArmed || this.#isDiscarding) return;
+    this.#withholdFrom(connection.nextSlot, connection.unreadBytes - this.stream.writableLength);
+  }
+
+  readEnds(isPutOff: boolean): void {
+    this.#isReadPutOff = isPutOff;
+    this.releaseDueReplies();
+  }
+
   received(received: Received): boolean {
     if (!isReported(received)) return false;
     const { striker, reporter } = this.parts;
@@ -78,8 +95,9 @@ export class FaultyConnection implements ConnectionHook {
     if (number === null && details === null) return false;
     const request = this.#follow(received.slot, number, details?.description ?? describe(received, name));
     if (details === null) return false;
-    const isPipelined = this.#hasWriteInRead;
-    this.#hasWriteInRead ||= details.description.isWrite;
+    const isPipelined = this.#lastWriteSlot >= 0;
+    if (details.description.isWrite) this.#lastWriteSlot = received.slot;
+    this.#latest = request;
     return request.offer(received, isPipelined, () => striker.take(request, details));
   }
 
@@ -108,7 +126,7 @@ export class FaultyConnection implements ConnectionHook {
 
   flushed(): void {
     if (this.#waiters.length > 0) this.#runWaiters(this.connection.unwrittenSlot - 1);
-    this.#releaseFinishedRead();
+    this.releaseDueReplies();
   }
 
   clientEnded(): void {
@@ -125,8 +143,7 @@ export class FaultyConnection implements ConnectionHook {
   }
 
   detached(): void {
-    this.#isDetached = true;
-    this.releaseReplies();
+    this.#release();
   }
 
   /** Calls `run` when the replies up to the slot are written or withheld, or when the connection has closed. */
@@ -135,12 +152,21 @@ export class FaultyConnection implements ConnectionHook {
     else this.#waiters.push({ lastSlot, run });
   }
 
-  /** Lets the withheld replies leave, unless they are discarded. */
-  releaseReplies(): void {
+  /** Lets the withheld replies leave that need not wait any longer. */
+  releaseDueReplies(): void {
     if (this.#isDiscarding || this.#withheldFrom === Number.POSITIVE_INFINITY) return;
-    this.#withheldFrom = Number.POSITIVE_INFINITY;
-    this.#reportReplies();
-    this.stream.release();
+    const { isInputHeld, unwrittenSlot } = this.connection;
+    // A held request stands for one that arrives later, so the earlier replies do not wait for it.
+    const awaitsWrites = this.parts.striker.followsWrites && !this.#latest?.isHeld;
+    if (isInputHeld || this.#isReadPutOff) {
+      if (awaitsWrites || unwrittenSlot <= this.#withheldFrom) return;
+      this.#withheldFrom = unwrittenSlot;
+      this.#reportReplies();
+      this.stream.release();
+      this.stream.withholdAfter(0);
+    } else if (!awaitsWrites || unwrittenSlot > this.#lastWriteSlot) {
+      this.#release();
+    }
   }
 
   /** Discards the replies from the slot on, and the withheld ones to the earlier requests of its read. */
@@ -148,8 +174,7 @@ export class FaultyConnection implements ConnectionHook {
     if (slot < this.#withheldFrom) {
       // The replies that are ready have been reported as sent.
       this.connection.flush();
-      this.#withheldFrom = this.connection.unwrittenSlot;
-      this.stream.withholdAfter(0);
+      this.#withholdFrom(this.connection.unwrittenSlot, 0);
     }
     this.#isDiscarding = true;
     this.stream.discard();
@@ -178,19 +203,18 @@ export class FaultyConnection implements ConnectionHook {
     return request;
   }
 
-  /** Bytes that arrive while the input is held are executed after the current read, and count as part of it. */
-  #beginRead(): void {
-    const { connection } = this;
-    if (connection.isInputHeld) return;
-    this.#hasWriteInRead = false;
-    this.releaseReplies();
-    if (!this.parts.striker.isArmed || this.#isDiscarding || this.#isDetached) return;
-    this.#withheldFrom = connection.nextSlot;
-    this.stream.withholdAfter(connection.unreadBytes - this.stream.writableLength);
+  /** `earlierBytes` is the size of the earlier replies that are ready and not yet written. */
+  #withholdFrom(slot: number, earlierBytes: number): void {
+    this.#withheldFrom = slot;
+    this.stream.withholdAfter(earlierBytes);
   }
 
-  #releaseFinishedRead(): void {
-    if (!this.connection.isInputHeld && !this.stream.isReadUnfinished) this.releaseReplies();
+  /** Lets the withheld replies leave, unless they are discarded. */
+  #release(): void {
+    if (this.#isDiscarding || this.#withheldFrom === Number.POSITIVE_INFINITY) return;
+    this.#withheldFrom = Number.POSITIVE_INFINITY;
+    this.#reportReplies();
+    this.stream.release();
   }
 
   /** Reports the replies that wait for no earlier one, and are not withheld. */

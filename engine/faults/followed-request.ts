@@ -21,7 +21,6 @@ interface RequestConnection {
   readonly parts: { memory: DeferredMemory };
   readonly isDiscarding: boolean;
   whenFlushed(lastSlot: number, run: () => void): void;
-  releaseReplies(): void;
   discardFrom(slot: number): void;
   sever(slot: number, lastSlot: number): void;
 }
@@ -114,11 +113,6 @@ export class FollowedRequest implements RequestProgress {
     this.#defer();
     // The node then notices if the client leaves.
     this.#owner.connection.readAhead();
-  }
-
-  /** Lets the replies to the earlier requests leave while this one is held. */
-  releaseEarlierReplies(): void {
-    this.#owner.releaseReplies();
   }
 
   release(): void {

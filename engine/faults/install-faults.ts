@@ -48,15 +48,21 @@ export function installFaults(
       if (request.type === 'armKill') striker.armWrites(request.trigger);
       else if (request.type === 'armClientFaults') striker.armClientFaults(request.triggers);
       else await striker.release(request.triggerId);
+      for (const hook of hooksOf(node)) hook.releaseDueReplies();
       reporter?.flush();
     },
   };
 }
 
+function hooksOf({ replica }: ExtendedNode): FaultyConnection[] {
+  return [...replica.clients.connections].flatMap(({ hook }) =>
+    hook instanceof FaultyConnection ? hook : [],
+  );
+}
+
 /** Stops the work of a node that is about to be killed. Its ports stay open, so clients and peers see only the kill. */
-function silence({ clock, replica, reportStatus }: ExtendedNode): void {
-  replica.silence();
-  for (const { hook, nextSlot } of replica.clients.connections)
-    if (hook instanceof FaultyConnection) hook.discardFrom(nextSlot);
-  clock.soon(reportStatus);
+function silence(node: ExtendedNode): void {
+  node.replica.silence();
+  for (const hook of hooksOf(node)) hook.discardFrom(hook.connection.nextSlot);
+  node.clock.soon(node.reportStatus);
 }

@@ -27,6 +27,10 @@ export class Striker {
     return this.#triggers.length > 0 || this.#writes !== null;
   }
 
+  get followsWrites(): boolean {
+    return this.#writes !== null;
+  }
+
   /** Replaces the faults of clients' links. Held requests stay held. */
   armClientFaults(triggers: readonly ClientFaultTrigger[]): void {
     this.#triggers = triggers;
@@ -66,7 +70,6 @@ export class Striker {
       case 'hold-request':
         this.#held.set(trigger.id, { request, details });
         request.hold();
-        request.releaseEarlierReplies();
     }
   }
 

@@ -7,11 +7,7 @@ import type { Reply } from '../server/requests/reply-ring.ts';
 type DataListener = (bytes: Uint8Array) => void;
 type StreamEvent = 'end' | 'drain' | 'close' | 'error';
 
-export interface StreamListener {
-  /** Called before the connection receives the bytes of a new read. */
-  readBegins(): void;
-  /** Called when the connection has taken all bytes of the read. */
-  readEnds(): void;
+interface StreamListener {
   /** Called before bytes leave. */
   sending(): void;
   /** Called before the node closes the stream gracefully. */
@@ -21,29 +17,15 @@ export interface StreamListener {
 export class WithholdingStream implements ByteStream {
   readonly #socket: ByteStream;
   readonly #listener: StreamListener;
-  /** The connection is the only reader. */
-  #onData: DataListener | null = null;
-  /** The connection has put back the rest of a read. */
-  #isReadUnfinished = false;
   /** The bytes that may still leave. */
   #allowedBytes = Number.POSITIVE_INFINITY;
   #withheld: Reply[] = [];
   #withheldBytes = 0;
   #isDiscarding = false;
-  readonly #receive: DataListener = (bytes) => {
-    if (!this.#isReadUnfinished) this.#listener.readBegins();
-    this.#isReadUnfinished = false;
-    this.#onData?.(bytes);
-    if (!this.#isReadUnfinished) this.#listener.readEnds();
-  };
 
   constructor(socket: ByteStream, listener: StreamListener) {
     this.#socket = socket;
     this.#listener = listener;
-  }
-
-  get isReadUnfinished(): boolean {
-    return this.#isReadUnfinished;
   }
 
   get withheldBytes(): number {
@@ -95,23 +77,16 @@ export class WithholdingStream implements ByteStream {
   on(event: 'data', listener: DataListener): void;
   on(event: StreamEvent, listener: () => void): void;
   on(event: 'data' | StreamEvent, listener: DataListener): void {
-    if (event !== 'data') {
-      this.#socket.on(event, listener as () => void);
-      return;
-    }
-    this.#onData = listener;
-    this.#socket.on(event, this.#receive);
+    this.#socket.on(event as 'data', listener);
   }
 
   off(event: 'data', listener: DataListener): void;
   off(event: StreamEvent, listener: () => void): void;
   off(event: 'data' | StreamEvent, listener: DataListener): void {
-    if (event === 'data') this.#socket.off(event, this.#receive);
-    else this.#socket.off(event, listener as () => void);
+    this.#socket.off(event as 'data', listener);
   }
 
   unshift(bytes: Uint8Array): void {
-    this.#isReadUnfinished = true;
     this.#socket.unshift(bytes);
   }
 

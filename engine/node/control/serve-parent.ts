@@ -1,5 +1,6 @@
 // What the program of a node has in common with that of an etcd member: it takes its settings from its arguments, carries out the
 // messages of its parent process, and reports to it.
+import { existsSync } from 'node:fs';
 import { printable } from '../../protocol/bytes/printable.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
 import type { FaultHost } from '../../protocol/control/kill-point.ts';
@@ -44,6 +45,7 @@ export const PROCESS_FAULT_HOST: FaultHost = {
   tallyOf,
   journalOf,
   claim: claimToken,
+  isUnclaimed: existsSync,
   kill(tokenPath, report) {
     if (!claimKillToken(tokenPath, report)) return false;
     afterLastMessages(() => {

@@ -79,6 +79,7 @@ export interface FaultHost {
   journalOf(tokenPath: string): SweepJournal;
   /** Returns true for only one call on any node, and for none after the parent has revoked the token. */
   claim(tokenPath: string): boolean;
+  isUnclaimed(tokenPath: string): boolean;
   /** Ends the process with SIGKILL once its last reports are sent. Returns false if the token is no longer valid. */
   kill(tokenPath: string, report: KillPointReport): boolean;
 }

@@ -310,6 +310,7 @@ export class ClientConnection implements GatedConnection {
     const whole = this.#handler === null ? this.#recognize(bytes) : bytes;
     if (whole === null) return;
     const { clock, readingTime } = this.#host;
+    this.hook?.readBegins();
     for (let at = 0; at < whole.length && !this.#discarding && !this.#closed; at += PIECE_BYTES) {
       if (readingTime.isUp) {
         this.#putOff(whole.subarray(at), at > 0);
@@ -319,6 +320,7 @@ export class ClientConnection implements GatedConnection {
       this.#handler?.onBytes(whole.length <= PIECE_BYTES ? whole : whole.subarray(at, at + PIECE_BYTES));
       readingTime.spend(clock.now() - startedAt);
     }
+    this.hook?.readEnds(this.#isPutOff);
     this.#updateFlow();
   }
 

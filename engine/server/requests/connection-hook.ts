@@ -10,6 +10,10 @@ export interface ConnectionHook {
   readonly stream: ByteStream;
   /** The memory that the hook holds for the connection. */
   readonly heldBytes: number;
+  /** Called before the protocol receives bytes. */
+  readBegins(): void;
+  /** If `isPutOff`, the connection has put back a part of the bytes, and receives them in a later turn. */
+  readEnds(isPutOff: boolean): void;
   /** Returns true if the hook has deferred the request. Otherwise the protocol executes it. */
   received(request: ReceivedRequest): boolean;
   /** Called before the error reply to a Redis command that is not executed. */

@@ -40,6 +40,10 @@ export class MemoryKillTokens {
     return this.#unclaimed.delete(path);
   }
 
+  isUnclaimed(path: string): boolean {
+    return this.#unclaimed.has(path);
+  }
+
   tallyOf(path: string): WriteTally {
     const shared = this.#shared.get(path);
     if (shared === undefined) return ENDED;

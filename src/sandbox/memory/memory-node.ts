@@ -142,6 +142,7 @@ export class MemoryNode {
       tallyOf: (tokenPath) => killTokens.tallyOf(tokenPath),
       journalOf: (tokenPath) => killTokens.journalOf(tokenPath),
       claim: (tokenPath) => killTokens.claim(tokenPath),
+      isUnclaimed: (tokenPath) => killTokens.isUnclaimed(tokenPath),
       kill: (tokenPath, report) => {
         if (!killTokens.claim(tokenPath)) return false;
         this.#clock.after(KILL_DELAY_MS, () => this.#exit(null, 'SIGKILL', report));

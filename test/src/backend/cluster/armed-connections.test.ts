@@ -70,6 +70,53 @@ test('the reply to an earlier read leaves, although it is ready only after the s
     expect(peer.received).toBe(':1\r\n');
   }));
 
+test("a kill lets no part of another connection's transaction leave", () =>
+  onMemoryCluster({}, async ({ supervisor, connect, leader }) => {
+    const { killed } = await supervisor.killPoints.arm({ point: 'before-replication', key: 'fatal' });
+    const leaderId = await leader();
+    const [bystander, other] = [await connect(leaderId), await connect(leaderId)];
+    for (const id of [1, 2, 3]) if (id !== leaderId) await supervisor.pause(id);
+    bystander.write('MULTI\r\nINCR z\r\nEXEC\r\n');
+    await sleep(10);
+    other.write('INCR fatal\r\n');
+    await killed;
+    await waitUntil('the close', () => bystander.isClosed);
+    expect(bystander.received).toBe('');
+  }));
+
+test.each([
+  ['a kill', ({ killPoints }) => killPoints.arm({ point: 'after-commit', key: 'x' })],
+  ['a lost request', ({ clientFaults }) => clientFaults.arm({ fault: 'lose-request', key: 'x' })],
+])('%s discards the replies to the read behind a held request, and not the earlier one', (_, arm) =>
+  onMemoryCluster({ nodes: 1 }, async ({ supervisor, connect }) => {
+    await arm(supervisor);
+    const { struck } = await supervisor.clientFaults.arm({ fault: 'hold-request', key: 'h' });
+    const peer = await connect(1);
+    peer.write('INCR h\r\n');
+    await struck;
+    peer.write('MULTI\r\nINCR x\r\nEXEC\r\n');
+    await sleep(10);
+    await supervisor.clientFaults.release();
+    await waitUntil('the close', () => peer.isClosed);
+    expect(peer.received).toBe(':1\r\n');
+  }),
+);
+
+test('a reply before a blocking command leaves while a client fault is armed, and when a kill is disarmed', () =>
+  onMemoryCluster({ nodes: 1 }, async ({ supervisor, connect }) => {
+    const [first, second] = [await connect(1), await connect(1)];
+    await supervisor.clientFaults.arm({ fault: 'lose-reply', client: 'other' });
+    first.write('INCR a\r\nWAIT 5 0\r\n');
+    await sleep(100);
+    await supervisor.killPoints.arm({ point: 'after-commit', key: 'never' });
+    second.write('INCR a\r\nWAIT 5 0\r\n');
+    await sleep(100);
+    expect([first.received, second.received]).toEqual([':1\r\n', '']);
+    supervisor.killPoints.disarm('the test asked');
+    await sleep(100);
+    expect(second.received).toBe(':2\r\n');
+  }));
+
 test('a pipeline whose withheld replies exceed the limits of backpressure is answered', () =>
   onMemoryCluster({ nodes: 1 }, async ({ supervisor, app, connect }) => {
     await app.set('page', 'x'.repeat(MB));

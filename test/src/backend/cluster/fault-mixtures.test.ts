@@ -25,7 +25,7 @@ class Model {
     Object.assign(this, { clientFault, writeFault });
   }
 
-  /** Returns the number of replies that must leave, and the number that may. */
+  /** Returns what the client sees. */
   send(count) {
     let released = 0;
     let isHeld = false;
@@ -37,10 +37,9 @@ class Model {
       const isExecuted = fault !== 'lose-request' && [null, 'after-commit', 'lose-reply'].includes(point);
       if (isExecuted) this.value += this.isLate ? 2 : 1;
       this.isLate = point === 'late-request' || (this.isLate && !isExecuted);
-      if (point !== null || (fault !== null && !isHeld))
-        return { isHeld, isClosed: true, repliesMin: released, repliesMax: isHeld ? position - 1 : 0 };
+      if (point !== null || (fault !== null && !isHeld)) return { isHeld, isClosed: true, replies: released };
     }
-    return { isHeld, isClosed: false, repliesMin: count, repliesMax: count };
+    return { isHeld, isClosed: false, replies: count };
   }
 }
 
@@ -76,8 +75,7 @@ test.each(seedsFrom(SEED, 4 * WRITE_FAULTS.length * VOLUME))('seed %i', (seed) =
         expected.isClosed ? peer.isClosed : peer.lines().length === count,
       );
       await sleep(100);
-      expect(peer.lines().length).toBeGreaterThanOrEqual(expected.repliesMin);
-      expect(peer.lines().length).toBeLessThanOrEqual(expected.repliesMax);
+      expect(peer.lines()).toHaveLength(expected.replies);
       if (!cluster.node(leaderId).alive) await supervisor.restart(leaderId);
       expect(Number((await app.get('n')).value), JSON.stringify(model)).toBe(model.value);
     }
