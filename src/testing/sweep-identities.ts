@@ -1,6 +1,6 @@
 // Derives the identities of a program's writes from what all of its runs without a fault have in common.
 import { type Attempt, type Attempts, hasChanged } from '../../engine/faults/sweep/attempts.ts';
-import { hasOtherKeys, keysOf, shapeOf } from '../../engine/faults/sweep/shape.ts';
+import { hasOtherKeys, keysOf, shapeId, shapeOf } from '../../engine/faults/sweep/shape.ts';
 import { WriteNumbers } from '../../engine/faults/sweep/write-numbers.ts';
 import {
   isAfterExecution,
@@ -27,9 +27,7 @@ export class Identities {
   /** Returns the target that strikes each attempt of a run at the point. Attempts that do not count there have none. */
   targetsOf(run: Attempts, point: SweepPoint): Map<Attempt, SweepTarget> {
     const isAfter = isAfterExecution(point);
-    const numbers = new WriteNumbers(run, isAfter, (attempt) =>
-      JSON.stringify(this.#identify(attempt, isAfter)),
-    );
+    const numbers = new WriteNumbers(run, isAfter, (attempt) => kindId(this.#identify(attempt, isAfter)));
     const targets = new Map<Attempt, SweepTarget>();
     for (const attempt of run.all) {
       const nth = numbers.numberOf(attempt);
@@ -58,7 +56,7 @@ export class Identities {
    */
   #kindOf(attempt: Attempt, isAfter: boolean): string {
     const result = hasChanged(attempt) ? 'changed' : 'unchanged';
-    return `${isAfter ? result : 'sent'} ${shapeOf(attempt.operations, this.#keys)}`;
+    return `${isAfter ? result : 'sent'} ${shapeId(shapeOf(attempt.operations, this.#keys))}`;
   }
 
   #sendersOf(attempt: Attempt): string[] {
@@ -67,9 +65,13 @@ export class Identities {
   }
 }
 
-/** Returns a text that is equal for the targets of one write and point. */
-export function targetId({ point, shape, client, unchanged, nth }: SweepTarget): string {
-  return JSON.stringify([point, shape, client, unchanged, nth]);
+function kindId({ shape, client, unchanged }: Omit<WriteIdentity, 'nth'>): string {
+  return JSON.stringify([shapeId(shape), client, unchanged]);
+}
+
+/** Returns a text that is equal for the targets of one write, point and place. */
+export function targetId(target: SweepTarget): string {
+  return `${target.point} ${target.nth} ${target.place ?? 1} ${kindId(target)}`;
 }
 
 /** Returns the distinct values that all lists contain. */

@@ -15,10 +15,11 @@ export class SweepPlan {
   readonly #firstRuns: readonly Attempts[];
   readonly #points: readonly SweepPoint[];
   readonly #runsWithoutFault: Attempts[];
-  readonly #struckRuns: { run: Attempts; point: SweepPoint }[] = [];
+  readonly #struckRuns: { run: Attempts; target: SweepTarget }[] = [];
   #identities: Identities;
   #all: PlannedRun[] = [];
-  #struckIds = new Set<string>();
+  /** By the ID that their target has now. */
+  #struckById = new Map<string, Attempts>();
 
   constructor(firstRuns: readonly Attempts[], points: readonly SweepPoint[]) {
     this.#firstRuns = firstRuns;
@@ -40,26 +41,27 @@ export class SweepPlan {
       .map(({ target: { shape, nth }, attempt: { client, text } }) => ({ shape, client, nth, text }));
   }
 
-  isStruck(target: SweepTarget): boolean {
-    return this.#struckIds.has(targetId(target));
+  /** Returns the run that has struck the target, if there is one. */
+  runOf(target: SweepTarget): Attempts | undefined {
+    return this.#struckById.get(targetId(target));
   }
 
-  addStruckRun(run: Attempts, point: SweepPoint): void {
-    this.#struckRuns.push({ run, point });
-    this.#noteStrike(run, point);
+  addStruckRun(run: Attempts, target: SweepTarget): void {
+    this.#struckRuns.push({ run, target });
+    this.#noteStrike(run, target);
   }
 
   addRunWithoutFault(run: Attempts): void {
     this.#runsWithoutFault.push(run);
     this.#identities = new Identities(this.#runsWithoutFault);
     this.#all = this.#derive();
-    this.#struckIds = new Set();
-    for (const struck of this.#struckRuns) this.#noteStrike(struck.run, struck.point);
+    this.#struckById = new Map();
+    for (const struck of this.#struckRuns) this.#noteStrike(struck.run, struck.target);
   }
 
-  #noteStrike(run: Attempts, point: SweepPoint): void {
+  #noteStrike(run: Attempts, { point, place }: SweepTarget): void {
     const target = run.struck && this.#identities.targetsOf(run, point).get(run.struck);
-    if (target !== undefined) this.#struckIds.add(targetId(target));
+    if (target !== undefined) this.#struckById.set(targetId({ ...target, place }), run);
   }
 
   #derive(): PlannedRun[] {

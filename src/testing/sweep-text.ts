@@ -48,7 +48,7 @@ export function repeatHint(target: SweepTarget): string {
   const fields = Object.entries(target).flatMap(([name, value]) =>
     value === undefined ? [] : `${name}: ${literalOf(value)}`,
   );
-  return `To repeat only this run, pass { only: { ${fields.join(', ')} } }.`;
+  return `To repeat only this run, add { only: { ${fields.join(', ')} } } to the options.`;
 }
 
 /** Returns a value as JavaScript source. */

@@ -1,11 +1,11 @@
 // Chooses the runs of a sweep, and sums up their results. Its caller makes each run.
 import type { Attempts } from '../../engine/faults/sweep/attempts.ts';
-import { latePlaces, mayBePlace } from '../../engine/faults/sweep/late-places.ts';
+import { latePlaces } from '../../engine/faults/sweep/late-places.ts';
 import { KILL_POINTS } from '../../engine/protocol/control/kill-point.ts';
 import type { SweepTarget } from '../../engine/protocol/control/sweep.ts';
 import type { KillPointOptions, KillPointSummary, MissedRun, SweepRun } from './every-kill-point-types.ts';
 import { targetId } from './sweep-identities.ts';
-import { SweepPlan } from './sweep-plan.ts';
+import { type PlannedRun, SweepPlan } from './sweep-plan.ts';
 import { type MissReason, missOf, struckRunOf } from './sweep-result.ts';
 import { MISS_TEXTS, missedText, runTitle, writesText } from './sweep-text.ts';
 
@@ -31,16 +31,21 @@ export type MakeRun = (request: RunRequest) => Promise<RunResult>;
 
 type SweepChoice = Pick<KillPointOptions, 'points' | 'runsMax' | 'only'>;
 
+/** The first run of a write and point that has not tested its target. */
+interface OpenRun extends PlannedRun {
+  /** The number of places that an earlier run of this late request has shown, or 1. */
+  placeCount: number;
+}
+
 export class Sweep {
   readonly #makeRun: MakeRun;
   readonly #options: SweepChoice;
   readonly #passed: SweepRun[] = [];
-  readonly #missedPlaces: MissedRun[] = [];
   /** By target: its tries, and why the last one missed. */
   readonly #tries = new Map<string, { count: number; reason: MissReason | null }>();
   #failedCount = 0;
-  /** The runs that the limit leaves for the further places of late requests. */
-  #spareRuns = 0;
+  /** The runs that have executed a late request at a place after its first. */
+  #furtherPlaceCount = 0;
 
   constructor(makeRun: MakeRun, options: SweepChoice) {
     this.#makeRun = makeRun;
@@ -60,13 +65,14 @@ export class Sweep {
       return { passed: this.#passed.length, skipped: 0, runs: this.#passed, missed: [] };
     }
     const plan = await this.#plan();
-    this.#spareRuns = runsMax - plan.all.length;
-    const isOpen = (target: SweepTarget): boolean =>
-      !plan.isStruck(target) && (this.#tries.get(targetId(target))?.count ?? 0) < TRIES_MAX;
     for (;;) {
-      const next = plan.all.slice(0, runsMax).find(({ target }) => isOpen(target));
+      const hasSpareRun = plan.all.length + this.#furtherPlaceCount < runsMax;
+      const next = plan.all
+        .slice(0, runsMax)
+        .flatMap((planned) => openRunOf(planned, plan) ?? [])
+        .find(({ target }) => (hasSpareRun || (target.place ?? 1) === 1) && this.#mayTry(target, plan));
       if (next === undefined) break;
-      await this.#try(next.target, next.text, plan);
+      await this.#try(next.target, plan);
     }
     return this.#summaryOf(plan);
   }
@@ -80,7 +86,7 @@ export class Sweep {
     const count = plan.all.length;
     if (count === 0) {
       throw new Error(
-        `The body made no matching write, so nothing was tested. Connect the program to the cluster that the body receives, and check "key" and "prefix". The writes of "setup" do not count, nor do those of run() without a client's name.${writesText(first.attempts)}`,
+        `The nodes accepted no matching write, so nothing was tested. Connect the program to the cluster that the body receives, and check "key" and "prefix". The writes of "setup" do not count, nor do those of run() without a client's name.${writesText(first.attempts)}`,
       );
     }
     if (runsMax === undefined && count > RUNS_MAX_DEFAULT) {
@@ -98,43 +104,18 @@ export class Sweep {
     }
   }
 
-  async #try(planned: SweepTarget, text: string, plan: SweepPlan): Promise<void> {
-    const target = planned.point === 'late-request' ? { ...planned, place: 1 } : planned;
+  #mayTry(target: SweepTarget, plan: SweepPlan): boolean {
+    return plan.runOf(target) === undefined && (this.#tries.get(targetId(target))?.count ?? 0) < TRIES_MAX;
+  }
+
+  async #try(target: SweepTarget, plan: SweepPlan): Promise<void> {
     const count = (this.#tries.get(targetId(target))?.count ?? 0) + 1;
     const { attempts, hasFailed } = await this.#strike(target, count);
     const reason = missOf(attempts, target);
     this.#tries.set(targetId(target), { count: hasFailed ? TRIES_MAX : count, reason });
     if (reason === 'absent' && !hasFailed) plan.addRunWithoutFault(attempts);
-    if (reason !== null && reason !== 'noLaterWrite') return;
-    plan.addStruckRun(attempts, target.point);
-    if (reason === 'noLaterWrite') this.#missedPlaces.push({ ...target, text, reason: MISS_TEXTS[reason] });
-    else if (target.point === 'late-request') await this.#tryFurtherPlaces(target, text, attempts);
-  }
-
-  /** `firstRun` has executed the late request at its first place. */
-  async #tryFurtherPlaces(planned: SweepTarget, text: string, firstRun: Attempts): Promise<void> {
-    let run = firstRun;
-    for (let place = 2; hasLaterWrite(run, place); place++) {
-      const seenCount = latePlaces(run).length;
-      const target = { ...planned, place };
-      const result = this.#spareRuns-- > 0 ? await this.#strikePlace(target) : null;
-      const reason = result === null ? 'limit' : missOf(result, target);
-      if (reason === null) {
-        run = result as Attempts;
-        continue;
-      }
-      for (let missed = place; missed <= seenCount; missed++)
-        this.#missedPlaces.push({ ...planned, place: missed, text, reason: MISS_TEXTS[reason] });
-      return;
-    }
-  }
-
-  async #strikePlace(target: SweepTarget): Promise<Attempts> {
-    for (let tries = 1; ; tries++) {
-      const { attempts, hasFailed } = await this.#strike(target, tries);
-      const reason = missOf(attempts, target);
-      if (hasFailed || reason === null || reason === 'noLaterWrite' || tries === TRIES_MAX) return attempts;
-    }
+    if (reason === null || reason === 'noLaterWrite') plan.addStruckRun(attempts, target);
+    if (reason === null && (target.place ?? 1) > 1) this.#furtherPlaceCount++;
   }
 
   async #strike(target: SweepTarget, tries: number, mustStrike = false): Promise<RunResult> {
@@ -147,19 +128,8 @@ export class Sweep {
   }
 
   #summaryOf(plan: SweepPlan): KillPointSummary {
-    const missed = plan.all
-      .filter(({ target }) => !plan.isStruck(target))
-      .map(({ target, text }) => {
-        const tries = this.#tries.get(targetId(target));
-        return {
-          ...target,
-          text,
-          reason: MISS_TEXTS[tries === undefined ? 'limit' : (tries.reason ?? 'absent')],
-        };
-      })
-      .concat(this.#missedPlaces);
-    if (this.runCount === 0)
-      throw new Error(`No fault struck a write, so nothing was tested.\n${missedText(missed)}`);
+    const missed = plan.all.flatMap((planned) => this.#missedOf(planned, plan));
+    if (this.runCount === 0) throw new Error(`No run tested a write.\n${missedText(missed)}`);
     const { rejected } = plan;
     return {
       passed: this.#passed.length,
@@ -169,15 +139,35 @@ export class Sweep {
       ...(rejected.length > 0 && { rejected }),
     };
   }
+
+  #missedOf(planned: PlannedRun, plan: SweepPlan): MissedRun[] {
+    const open = openRunOf(planned, plan);
+    if (open === null) return [];
+    const { target, text, placeCount } = open;
+    const run = plan.runOf(target);
+    const tries = this.#tries.get(targetId(target));
+    const cause = run === undefined ? tries && (tries.reason ?? 'absent') : missOf(run, target);
+    const missed = { ...target, text, reason: MISS_TEXTS[cause ?? 'limit'] };
+    const { place } = target;
+    if (place === undefined) return [missed];
+    // A place that no run has shown is missed only if its run could not decide whether it exists.
+    const lastPlace =
+      cause === 'absent' || cause === 'notExecuted' ? Math.max(place, placeCount) : placeCount;
+    return Array.from({ length: lastPlace - place + 1 }, (_, at) => ({ ...missed, place: place + at }));
+  }
 }
 
 /**
- * Returns whether a run shows that its late request may have this place. A write of its keys that followed it and changed
- * nothing counts too, because the late request may have been the reason.
+ * Returns null if the write has been tested at the point. A late request stays open until a run finds no further place,
+ * because its execution at one place can change what the program writes afterwards.
  */
-function hasLaterWrite(run: Attempts, place: number): boolean {
-  const places = latePlaces(run);
-  const contents = new Set(places.map(({ content }) => content));
-  const later = run.results.slice(run.struck === undefined ? 0 : run.results.indexOf(run.struck) + 1);
-  return places.length >= place || later.some((each) => mayBePlace(each, run) && !contents.has(each.content));
+function openRunOf(planned: PlannedRun, plan: SweepPlan): OpenRun | null {
+  if (planned.target.point !== 'late-request')
+    return plan.runOf(planned.target) === undefined ? { ...planned, placeCount: 1 } : null;
+  for (let place = 1, placeCount = 1; ; place++) {
+    const target = { ...planned.target, place };
+    const run = plan.runOf(target);
+    if (run === undefined || missOf(run, target) !== null) return { ...planned, target, placeCount };
+    placeCount = latePlaces(run).length;
+  }
 }

@@ -5,7 +5,7 @@ import type { ArrivedWrite } from '../../protocol/control/sweep.ts';
 import type { ReceivedJson } from '../../server/json-lines/requests.ts';
 import type { ReceivedResp } from '../../server/redis/dispatcher.ts';
 import { argvOf } from '../../server/redis/parser.ts';
-import { flagsOf, operationOf, operationsOf } from '../sweep/write-operations.ts';
+import { operationOf, operationsOf } from '../sweep/write-operations.ts';
 import * as json from './describe-json.ts';
 import * as resp from './describe-resp.ts';
 import type { DescribedRequest } from './request-reporter.ts';
@@ -69,14 +69,14 @@ function respDetails({ bound, args, session }: ReceivedResp): RequestDetails | n
         return operationOf(
           spec.name,
           resp.keysOf(command),
-          typeof operation === 'string' ? [] : flagsOf(operation),
+          typeof operation === 'string' ? undefined : operation,
         );
       });
       if (session.transaction !== null) {
         const watched = session.watched?.guards.map(({ key }) => key);
         operations.unshift(...(watched ? [operationOf('watch', watched)] : []), operationOf('multi', []));
       }
-      return { operations, content: description.fingerprint ?? 0 };
+      return { operations, content: fingerprintOf([description.fingerprint, operations]) };
     },
   };
 }

@@ -6,12 +6,13 @@ import type { WriteOperation } from '../../protocol/control/sweep.ts';
 
 const PLAIN_KEY = /^[\w:./@#{}+=-]+$/;
 const OTHER_KEY = '*';
+const SEPARATOR = '; ';
 
-/** Returns a key as a shape spells it. Different keys have different spellings. */
+/** Returns a key as a shape spells it. Different keys have different spellings, and none contains the separator. */
 export function spellKey(key: ByteString): string {
   if (PLAIN_KEY.test(key)) return key;
   const text = textFromByteString(key);
-  if (text !== null) return printable(JSON.stringify(text));
+  if (text !== null) return printable(JSON.stringify(text)).replaceAll(';', '\\u003b');
   return `x"${Array.from(key, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('')}"`;
 }
 
@@ -34,5 +35,10 @@ export function shapeOf(operations: readonly WriteOperation[], countedKeys?: Rea
     const words = [name, ...counted, ...others].join(' ');
     return flags.length === 0 ? words : `${words} (${flags.join(', ')})`;
   });
-  return texts.join('; ');
+  return [...new Set(texts)].join(SEPARATOR);
+}
+
+/** Returns a text that is equal for shapes that differ only in the order of their operations, as a batch's may. */
+export function shapeId(shape: string): string {
+  return [...new Set(shape.split(SEPARATOR))].sort().join(SEPARATOR);
 }

@@ -2,7 +2,7 @@
 
 import { isAfterExecution, type SweepTarget } from '../../protocol/control/sweep.ts';
 import { type Attempt, type Attempts, hasChanged } from './attempts.ts';
-import { shapeOf } from './shape.ts';
+import { shapeId, shapeOf } from './shape.ts';
 import { WriteNumbers } from './write-numbers.ts';
 
 const TARGET_KIND = 'target';
@@ -31,7 +31,10 @@ export class TargetMatcher {
     if (known !== undefined) return known;
     const { shape, client, names = [] } = this.#target;
     const hasName = client === undefined ? !names.includes(attempt.client) : attempt.client === client;
-    const isAlike = attempt.isSelected && hasName && shapeOf(attempt.operations, this.#countedKeys) === shape;
+    const isAlike =
+      attempt.isSelected &&
+      hasName &&
+      shapeId(shapeOf(attempt.operations, this.#countedKeys)) === shapeId(shape);
     this.#isAlike.set(attempt, isAlike);
     return isAlike;
   }

@@ -6,24 +6,31 @@ import type { Command, Guard } from '../../protocol/operations/command.ts';
 import { commandName, keysOf } from '../reports/describe-json.ts';
 import { spellKey } from './shape.ts';
 
-export function operationOf(name: string, keys: readonly ByteString[], flags: string[] = []): WriteOperation {
-  return { name, keys: [...new Set(keys)].map(spellKey), flags };
+/** `command` provides the flags. The order of the keys matters only for a source and a destination. */
+export function operationOf(name: string, keys: readonly ByteString[], command?: Command): WriteOperation {
+  const spelled = [...new Set(keys)].map(spellKey);
+  const isOrdered = command !== undefined && 'from' in command;
+  return {
+    name,
+    keys: isOrdered ? spelled : spelled.sort(),
+    flags: command === undefined ? [] : flagsOf(command),
+  };
 }
 
 /** Returns the operations of a command of the JSON protocol. */
 export function operationsOf(command: Command): WriteOperation[] {
-  if (command.type !== 'txn') return [operationOf(commandName(command), keysOf(command), flagsOf(command))];
+  if (command.type !== 'txn') return [operationOf(commandName(command), keysOf(command), command)];
   const otherwise = command.failure.flatMap(operationsOf);
   return [
     operationOf('txn', []),
-    ...command.compare.map((guard) => operationOf('if', [guard.key], [conditionOf(guard)])),
+    ...command.compare.map((guard) => ({ ...operationOf('if', [guard.key]), flags: [conditionOf(guard)] })),
     ...command.success.flatMap(operationsOf),
     ...otherwise.map((operation) => ({ ...operation, name: `else ${operation.name}` })),
   ];
 }
 
 /** Returns the options that change what a command does. */
-export function flagsOf(command: Command): string[] {
+function flagsOf(command: Command): string[] {
   const flags = Object.entries(command).flatMap(([field, value]) => (value === true ? [field] : []));
   if ('when' in command && command.when !== 'always') flags.unshift(command.when);
   if (command.type === 'cas' && command.expected === null) flags.push('absent');

@@ -82,7 +82,7 @@ test('a failure names the point and the write, has a replay, and can be repeated
   expect(error.message).toMatch(
     /killed at the point after-commit of write 1 of \[incr sold\] by "shop": incr sold\n/,
   );
-  const [, value] = /pass (\{ only: .* \})\.$/m.exec(error.message);
+  const [, value] = /add (\{ only: .* \}) to the options/.exec(error.message);
   expect(value).toBe("{ only: { point: 'after-commit', shape: 'incr sold', client: 'shop', nth: 1 } }");
   expect(error.cause.actual).toBe(2);
   expect(error.message).toContain(error.attachments[0].path);

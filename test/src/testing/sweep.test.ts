@@ -142,6 +142,32 @@ test('a late request tries each later write, and the limit misses the further pl
   );
 });
 
+test('a late request tries a place that its execution at an earlier one hides, also if another worker wins', async () => {
+  let runs = 0;
+  const body = async (cluster) => {
+    const client = blind(cluster, ++runs <= 3 ? 'first' : 'second');
+    await twice(() => client.incr('step'));
+    if (Number((await client.get('step')).value) > 1) return;
+    await twice(() => client.set('step', '0'));
+    assert.equal(Number((await client.get('step')).value), 0);
+  };
+  const { target } = await failureOf(body, { points: ['late-request'] });
+  expect(target).toEqual({ point: 'late-request', shape: 'incr step', nth: 1, place: 2 });
+});
+
+test('a batch is one write, whatever its order and its number of random keys', async () => {
+  let runs = 0;
+  const body = async (cluster) => {
+    const keys = ++runs % 2 === 0 ? ['a;', 'b'] : ['b', 'a;'];
+    const events = Array.from({ length: runs }, () => `event:${cluster.random()}`);
+    const success = [...keys, ...events].map((key) => ({ command: 'set', key, value: 'x' }));
+    await cluster.client().txn({
+      success: [...success, { command: 'bulk_set', items: success.map(({ key }) => ({ key, value: 'y' })) }],
+    });
+  };
+  expect(await sweep(body, { points: ['lose-reply'] })).toMatchObject({ passed: 1, skipped: 0 });
+});
+
 test('a late request that no write follows is missed after one try, and a sweep without a passed run rejects', async () => {
   const titles = [];
   const body = (cluster) =>
@@ -149,7 +175,7 @@ test('a late request that no write follows is missed after one try, and a sweep 
       .set('a', 'x')
       .catch(() => {});
   const { message } = await failureOf(body, { points: ['late-request'], titles });
-  expect(message).toMatch(/^No fault struck a write.*: no later write changed one of its keys$/s);
+  expect(message).toMatch(/^No run tested a write.*: no later write changed one of its keys$/s);
   expect(titles).toHaveLength(3);
 });
 
