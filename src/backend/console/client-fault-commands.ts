@@ -20,7 +20,7 @@ export async function performClientFault(
     const { type: _, ...request } = command;
     await faults.arm(request);
     const next = request.fault === 'hold-request' ? '"release-request" to execute it' : '"disarm" to cancel';
-    return `${armedFaultText(request)}.${unknownClientNote(request.client, names)} Run ${next}`;
+    return `${unknownClientNote(request.client, names)}${armedFaultText(request)}. Run ${next}`;
   }
   const owner = command.client === undefined ? '' : ` of ${printable(command.client)}`;
   if (command.type === 'disarm') {
@@ -37,5 +37,5 @@ function unknownClientNote(client: string | undefined, names: ReadonlySet<string
   if (client === undefined || names.has(client)) return '';
   const latest = [...names].slice(-LISTED_NAMES_MAX).map(printable).join(', ');
   const others = names.size > LISTED_NAMES_MAX ? ` and ${names.size - LISTED_NAMES_MAX} more` : '';
-  return ` No client named "${printable(client)}" has connected yet${latest && `, only ${latest}${others}`}.`;
+  return `No client named "${printable(client)}" has connected yet${latest && `, only ${latest}${others}`}. `;
 }
