@@ -132,6 +132,6 @@ async function repeatMove(move: MadeMove, moves: SandboxMoves, before: ClusterVi
     if (moves.position > position) return null;
     throw new Error(`"${move.line}" could not be repeated with the rule on: ${error.message}`);
   });
-  // A request that is rejected without changing the state is not kept as a move.
+  // Up to format 3, a request that is rejected without changing the state is not kept as a move.
   return moves.madeSince(position)[0] ?? { ...move, reply, before, after: before };
 }

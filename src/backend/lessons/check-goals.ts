@@ -1,6 +1,7 @@
 // Replays a student's moves in each challenge of a lesson. The link's own claim that a goal was reached is ignored.
 
 import type { GoalResult } from '../../analysis/model/work-summary.ts';
+import { omitsRejections } from '../../shared/legacy/lesson-v3.ts';
 import { hidesConditions, type Lesson } from '../../shared/lessons/lesson.ts';
 import type { PlacedAttempt, PlacedGoal, PlacedWork } from '../../shared/lessons/place-work.ts';
 import { type LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
@@ -33,6 +34,7 @@ export async function checkGoals(
   { cluster, moves }: { cluster: LessonCluster; moves: SandboxMoves },
 ): Promise<GoalResult[]> {
   await awaitSandbox(cluster);
+  moves.keepsRejections = !omitsRejections(lesson);
   const run = new LessonRun(cluster, () => {}, undefined);
   const results: GoalResult[] = [];
   let failure: Verdict | null = null;

@@ -6,8 +6,7 @@ import type { NodeView } from '../../analysis/model/cluster-view.ts';
 import type { ComparisonPrompt, RequestReply, StateChange } from '../../analysis/model/lesson-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { finishedBetween } from '../../shared/lessons/replies.ts';
-import { isKeyCommand } from '../console/console-keys.ts';
-import type { MadeMove } from '../steps/sandbox-moves.ts';
+import { isRequest, type MadeMove } from '../steps/sandbox-moves.ts';
 
 type Difference = NonNullable<ComparisonPrompt['difference']>;
 
@@ -29,11 +28,6 @@ export function compareMove(off: MadeMove, on: MadeMove): Omit<Difference, 'move
 /** The reply to the move's own command, without the checkers' findings. */
 export function replyOf({ reply }: MadeMove): RequestReply {
   return { ok: reply?.ok === true, text: reply?.lines.map(({ text }) => text).join(' ') ?? '' };
-}
-
-/** Returns whether the move is a client's read or write. */
-export function isRequest({ command }: MadeMove): boolean {
-  return ['at', 'retry'].includes(command.type) || isKeyCommand(command);
 }
 
 function nodeChanges(offNode: NodeView, onNode: NodeView): StateChange[] {

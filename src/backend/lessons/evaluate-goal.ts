@@ -8,8 +8,8 @@ import type { NodeHistory } from '../../shared/lessons/node-history.ts';
 import { finishedBetween, type Reply, resultText } from '../../shared/lessons/replies.ts';
 import type { LessonRun, Outcome } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';
-import type { MadeMove, MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
-import { isRequest, replyOf } from './compare-runs.ts';
+import { isRequest, type MadeMove, type MovesMark, type SandboxMoves } from '../steps/sandbox-moves.ts';
+import { replyOf } from './compare-runs.ts';
 
 const REQUEST_CHARS_MAX = 120;
 

@@ -1,5 +1,6 @@
 // Runs a sandbox lesson without a reader.
 import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
+import { omitsRejections } from '../../shared/legacy/lesson-v3.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
 import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';
@@ -22,6 +23,7 @@ export async function rehearseSandbox(
 ): Promise<boolean> {
   const { cluster, moves } = sandbox;
   await awaitSandbox(cluster);
+  moves.keepsRejections = !omitsRejections(lesson);
   const run = new LessonRun(cluster, tell, undefined);
   let goal: Goal | undefined;
   const warn = (step: number, text: string): void =>

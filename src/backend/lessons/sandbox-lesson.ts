@@ -11,6 +11,7 @@ import {
 } from '../../analysis/model/lesson-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { omitsRejections } from '../../shared/legacy/lesson-v3.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import { type LessonCluster, LessonRun, type StallChoice } from '../../shared/lessons/run-lesson.ts';
@@ -83,6 +84,7 @@ export class SandboxLesson {
     const { signal } = this.#closing;
     this.#script = scriptOf(lesson);
     this.#moves = options.moves;
+    this.#moves.keepsRejections = !omitsRejections(lesson);
     this.#record = options.record;
     this.#transcript = options.transcript;
     this.#check = options.checkElsewhere;

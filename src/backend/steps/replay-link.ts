@@ -19,7 +19,11 @@ export async function replayLink(
 ): Promise<void> {
   if (moves.position > 0 || view().nodes.length !== link.nodes)
     throw new Error(`The link needs a new sandbox of ${link.nodes} nodes.`);
-  await replayMoves(link.moves, moves);
+  // The link of a sandbox in which a lesson has run can contain such moves.
+  moves.keepsRejections = true;
+  await replayMoves(link.moves, moves).finally(() => {
+    moves.keepsRejections = false;
+  });
 }
 
 /** Like `replayLink`, but continues from the present state. `firstIndex` is the position of `list` in all moves, for errors. */

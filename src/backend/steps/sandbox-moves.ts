@@ -17,6 +17,7 @@ import { MOVES_MAX } from '../../shared/console/sandbox-limits.ts';
 import { RULES_LOCKED } from '../../shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
+import { isKeyCommand } from '../console/console-keys.ts';
 import { errorReply, succeeded } from '../console/replies.ts';
 import { type JumpCommand, jumpTarget } from './jump-target.ts';
 import { moveLine, namedMessageLine, scheduledLine } from './move-line.ts';
@@ -84,6 +85,8 @@ interface Move extends MadeMove {
 
 export class SandboxMoves {
   readonly replay: MoveReplay;
+  /** Whether a request that a node rejects is a move even if it changes nothing, so that a goal can count its reply. */
+  keepsRejections = false;
   readonly #options: SandboxMovesOptions;
   #moves: Move[] = [];
   /** By position, as it was when the sandbox left that position. */
@@ -250,7 +253,7 @@ export class SandboxMoves {
     );
   }
 
-  /** A command that fails is a move only if it has changed the state, as a restart with a corrupt log does. */
+  /** A command that fails is a move if it has changed the state, as a restart with a corrupt log does. See `keepsRejections`. */
   async #append(line: string, first?: ConsoleCommand): Promise<ConsoleReply> {
     const { execute, publish } = this.#options;
     const command = commandOf(line);
@@ -268,7 +271,8 @@ export class SandboxMoves {
     const ok = reply?.ok === true;
     // The nodes' clocks advance while a request waits for a faulty disk.
     const hasWaited = reply !== null && before.nodes.some(({ disk }) => disk.length > 0);
-    if (!ok && !hasWaited && stateOf(before) === stateOf(after)) return (await result).reply;
+    const isKept = this.keepsRejections && reply !== null && isRequest({ command });
+    if (!ok && !hasWaited && !isKept && stateOf(before) === stateOf(after)) return (await result).reply;
     const schedule =
       command.type === 'sandboxReset' || command.type === 'logs'
         ? beginSchedule(PLAY_SEED, after)
@@ -348,6 +352,11 @@ export class SandboxMoves {
 /** Returns the move as work and lessons store it. It names a message by its meaning, because an edit of a lesson shifts the IDs. */
 export function portableMove({ command, line, ok, before }: MadeMove): SavedMove {
   return { line: namedMessageLine(command, before.step?.held) ?? line, ok };
+}
+
+/** Returns whether the move is a client's read or write. */
+export function isRequest({ command }: Pick<MadeMove, 'command'>): boolean {
+  return ['at', 'retry'].includes(command.type) || isKeyCommand(command);
 }
 
 export function commandOf(line: string): ConsoleCommand {

@@ -78,7 +78,7 @@ export class StepRequests {
     this.#writeCount = 0;
   }
 
-  /** A sandbox that forwards requests does not count a rejection as a move, and its links and lessons depend on that. */
+  /** A sandbox that forwards requests neither lists nor retries a rejected request, and its links and lessons depend on that. */
   #listsRejections(): boolean {
     const { steps } = this.#options;
     return steps.moves === null || !steps.rules().forwarding;

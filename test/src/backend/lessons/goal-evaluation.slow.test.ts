@@ -76,8 +76,8 @@ const elect = (node) => [`timeout ${node}`, 'settle'];
 const WRITE = ['at n1 set x 1', 'settle'];
 /** The followers learn the commit index. */
 const HEARTBEAT = ['timeout n1', 'settle'];
-const fileOf = (steps, format = LESSON_FORMAT) =>
-  JSON.stringify({ title: 'Week', format, sandbox: 'paper', steps });
+const fileOf = (steps, format = LESSON_FORMAT, sandbox: 'paper' | true = 'paper') =>
+  JSON.stringify({ title: 'Week', format, sandbox, steps });
 
 /** Each goal starts with n1 as the leader. `term` is its term. */
 const goalsIn = (term) => [
@@ -159,6 +159,31 @@ test.each([
   const moves = ['timeout n2', 'deliver n2 n1', 'at n1 set x new', 'settle'];
   expect((await student.play(moves)).solvedBy).toBe(solvedBy);
   expect(await student.grades()).toEqual([solvedBy ? 'reached' : 'notReached']);
+});
+
+const REFUSE_THEN_ELECT = {
+  goal: 'Do it.',
+  solution: ['at n1 set x 1', ...elect('n2')],
+  expect: ['n2 leads', 'refused'],
+};
+
+test.each(['paper', true] as const)(
+  'with sandbox %s, a solution can begin with its refusal',
+  async (sandbox) => {
+    expect(await verdictsOn(fileOf([REFUSE_THEN_ELECT], 4, sandbox))).toEqual(allReached(1));
+  },
+);
+
+test.each([
+  [3, []],
+  [4, ['at n1 set x 1']],
+])('in format %i, a rejection that changes nothing leaves the moves %j', async (format, moves) => {
+  const student = await open(fileOf([REFUSE_THEN_ELECT], format, true));
+  await student.continueToGoal();
+  expect(await student.play(['at n1 set x 1'])).toMatchObject({
+    moves,
+    checks: [{ held: false }, { held: format === 4 }],
+  });
 });
 
 test('an election that was undone does not count', async () => {

@@ -139,6 +139,18 @@ test('every truncation of a link is detected', () => {
     expect(() => decodeSandbox(VERSION_1.slice(0, length))).toThrow('truncated or damaged');
 });
 
+test('a link keeps a rejected request that changed nothing, and its sandbox keeps no later one', async () => {
+  const { host, view } = await openWindow();
+  const line = 'at n1 set x 1';
+  const moves = [
+    { line: 'rule forwarding on', ok: true },
+    { line, ok: false },
+  ];
+  await host.call('sandbox:load', { link: encodeSandbox({ kind: 'paper', nodes: 3, moves }) });
+  expect(await host.call('console:execute', { line })).toMatchObject({ ok: false });
+  expect((await view()).step?.moves?.count).toBe(2);
+});
+
 test('a link beyond the limits or of another version is rejected', () => {
   expect(() => decodeSandbox(`5${VERSION_1.slice(1)}`)).toThrow('format version 5');
   expect(() => decodeSandbox(VERSION_1.padEnd(64_001, 'A'))).toThrow('longer than');
