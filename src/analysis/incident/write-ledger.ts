@@ -78,6 +78,8 @@ export class WriteLedger implements Ledger {
   #recent: (AcknowledgedWrite & { isLost?: true })[] = [];
   /** Null outside an incident. */
   #terms: TermWrites[] | null = null;
+  /** Spares `settle`, which runs for every view, the search of `#recent`. */
+  #hasMarked = false;
   hasUnchecked = false;
   readonly recentMax: number | undefined;
 
@@ -110,7 +112,10 @@ export class WriteLedger implements Ledger {
   }
 
   markLost(isLost: (write: AcknowledgedWrite) => boolean): void {
-    for (const write of this.#recent.filter(isLost)) write.isLost = true;
+    for (const write of this.#recent.filter(isLost)) {
+      write.isLost = true;
+      this.#hasMarked = true;
+    }
   }
 
   truncated(lastIndex: number): void {
@@ -121,7 +126,8 @@ export class WriteLedger implements Ledger {
 
   /** Returns, once, the marked loss that no incident has counted. It needs no read, which would disturb step mode. */
   settle(): LossCount | null {
-    if (this.#terms !== null) return null;
+    if (this.#terms !== null || !this.#hasMarked) return null;
+    this.#hasMarked = false;
     const writes = this.#recent.splice(0, this.#recent.findLastIndex(({ isLost }) => isLost) + 1);
     const lost = writes.filter(({ isLost }) => isLost);
     if (lost.length === 0) return null;
