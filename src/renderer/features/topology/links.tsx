@@ -1,5 +1,5 @@
-// The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything, unless it gives a
-// delay or a loss.
+// The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything. One that gives a
+// delay or a loss moves beside its link instead.
 import { ArrowRight, Scissors } from 'lucide-react';
 import { memo, useState } from 'react';
 import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
@@ -10,7 +10,9 @@ import { type LinkCondition, type LinkState, linkCondition } from '../../model/c
 import {
   type Box,
   type PlacedLink,
+  type Point,
   placeLabel,
+  placeLabelBeside,
   pointAt,
   type TopologyLayout,
 } from '../../model/cluster/topology-layout.ts';
@@ -32,6 +34,13 @@ interface DrawnLink {
   link: LinkState;
   place: PlacedLink;
   summary: LinkSummary;
+}
+
+interface PlacedLabel extends Box {
+  /** Null draws a dot. */
+  text: string | null;
+  /** The point of the link to which a label beside it is joined. */
+  anchor?: Point;
 }
 
 export function Links({
@@ -82,6 +91,7 @@ export function Links({
             {...each}
             isSelected={each.id === selected}
             isQuiet={isQuiet(each)}
+            label={labels.get(each.id)}
             onSelect={select}
           />
         ),
@@ -117,8 +127,8 @@ function placeLabels(
   links: readonly DrawnLink[],
   layout: TopologyLayout,
   reserved: readonly Box[],
-): Map<string, Box & { text: string | null }> {
-  const labels = new Map<string, Box & { text: string | null }>();
+): Map<string, PlacedLabel> {
+  const labels = new Map<string, PlacedLabel>();
   const rank = ({ summary }: DrawnLink) => PRIORITY.indexOf(summary.kind);
   const visible = links.filter(({ place }) => !place.crossesWall);
   const isFaulty = ({ link }: DrawnLink): boolean => linkCondition(link) === 'faulty';
@@ -135,9 +145,11 @@ function placeLabels(
       return box === null ? [] : { ...box, text };
     });
     if (placed !== undefined) labels.set(id, placed);
-    // The badge of a node that is down needs the room.
-    else if (shortest !== null && each.link.runs.a && each.link.runs.b)
-      labels.set(id, { ...pointAt(place.path, 0.5), ...sizeOf(shortest), text: shortest });
+    else if (shortest !== null) {
+      const [anchor, size] = [pointAt(place.path, 0.5), sizeOf(shortest)];
+      const box = placeLabelBeside(layout, place.path, size, taken) ?? { ...anchor, ...size };
+      labels.set(id, { ...box, text: shortest, anchor });
+    }
   }
   return labels;
 }
@@ -146,10 +158,11 @@ interface LineProps extends DrawnLink {
   isSelected: boolean;
   /** The line appears only under the pointer. */
   isQuiet: boolean;
+  label: PlacedLabel | undefined;
   onSelect: (id: string) => void;
 }
 
-function Line({ id, link, place, summary, isSelected, isQuiet, onSelect }: LineProps) {
+function Line({ id, link, place, summary, isSelected, isQuiet, label, onSelect }: LineProps) {
   const { start, bend, end } = place.path;
   const points = [start, ...(bend === undefined ? [] : [bend]), end].map(({ x, y }) => `${x},${y}`).join(' ');
   const { stroke, width, dash } = strokeOf(link, summary);
@@ -164,6 +177,9 @@ function Line({ id, link, place, summary, isSelected, isQuiet, onSelect }: LineP
       {/* biome-ignore lint/a11y/noStaticElementInteractions: this widens the pointer target; the label is the button. */}
       <polyline className="link-target" points={points} fill="none" onClick={() => onSelect(id)} />
       <polyline points={points} fill="none" stroke={stroke} strokeWidth={width} strokeDasharray={dash} />
+      {label?.anchor && (
+        <line x1={label.anchor.x} y1={label.anchor.y} x2={label.x} y2={label.y} stroke={stroke} />
+      )}
     </svg>
   );
 }

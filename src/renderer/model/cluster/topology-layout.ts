@@ -410,6 +410,32 @@ export function placeLabel(
   taken: readonly Box[],
 ): Box | null {
   const boxes = SHARES.map((share) => ({ ...pointAt(path, share), ...size }));
+  return firstFree(layout, boxes, taken);
+}
+
+/** Offsets from the middle of a link, nearest first. */
+const BESIDE_OFFSETS: readonly Point[] = Array.from({ length: 24 }, (_, step) => 8 * step)
+  .flatMap((x) => [0, 4, -4, 12, -12].map((y) => ({ x, y })))
+  .sort((left, right) => Math.hypot(left.x, left.y) - Math.hypot(right.x, right.y));
+
+/** Returns the nearest free place on the outer side of a link that has no room for a label, or null. */
+export function placeLabelBeside(
+  layout: TopologyLayout,
+  path: LinkPath,
+  size: Size,
+  taken: readonly Box[],
+): Box | null {
+  const xs = layout.nodes.map(({ center }) => center.x);
+  const [left, right] = [Math.min(...xs), Math.max(...xs)];
+  const middle = pointAt(path, 0.5);
+  const direction = middle.x < (left + right) / 2 ? -1 : 1;
+  const margin = (layout.card.width - size.width) / 2;
+  const boxes = BESIDE_OFFSETS.map(({ x, y }) => ({ x: middle.x + direction * x, y: middle.y + y, ...size }));
+  const onStage = boxes.filter(({ x }) => left - margin <= x && x <= right + margin);
+  return firstFree(layout, onStage, taken);
+}
+
+function firstFree(layout: TopologyLayout, boxes: readonly Box[], taken: readonly Box[]): Box | null {
   return (
     boxes.find((box) => !coversCard(layout, box) && !taken.some((other) => overlaps(box, other))) ?? null
   );

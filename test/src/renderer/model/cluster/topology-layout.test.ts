@@ -7,6 +7,7 @@ import {
   layoutTopology,
   overlaps,
   placeLabel,
+  placeLabelBeside,
   pointAt,
   type TopologyLayout,
 } from '../../../../../src/renderer/model/cluster/topology-layout.ts';
@@ -92,6 +93,22 @@ test('link labels cover neither cards nor each other', () => {
     taken.push(box);
   }
   expect(taken.length).toBeGreaterThan(7);
+});
+
+test('on a low stage, the delay of a short link finds a free place beside it', () => {
+  const stage = { width: 1024, height: 215 };
+  const layout = layoutTopology(idsOf(5), stage);
+  const size = { width: 60, height: 24 };
+  const short = layout.links.filter(({ path }) => placeLabel(layout, path, size, []) === null);
+  expect(short).not.toEqual([]);
+  const taken: Box[] = [];
+  for (const { path } of short) {
+    const box = placeLabelBeside(layout, path, size, taken);
+    if (box === null) throw new Error('The label has no place.');
+    expect([...taken, ...cardsOf(layout)].filter((other) => overlaps(box, other))).toEqual([]);
+    expect(Math.abs(box.x - stage.width / 2) + size.width / 2).toBeLessThan(stage.width / 2);
+    taken.push(box);
+  }
 });
 
 test('a message travels from its sender to its receiver without covering a card, and does not cross a wall', () => {
