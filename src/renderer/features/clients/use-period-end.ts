@@ -11,7 +11,10 @@ interface PeriodEnd {
   showProof: (() => void) | null;
 }
 
-/** A new violation shows its proof. A named client's next command, or a move of the timeline, ends the user's choice. */
+/**
+ * A new violation shows its proof. A named client's next command, or a move of the timeline, ends the user's choice of an
+ * earlier period. Lanes that follow the timeline keep doing so.
+ */
 export function usePeriodEnd(): PeriodEnd {
   const to = useCluster(({ pastAt }) => pastAt);
   const typedAt = useView(({ namedRequests }) => namedRequests?.lastAt ?? 0);
@@ -23,7 +26,7 @@ export function usePeriodEnd(): PeriodEnd {
   const initial = typedAt <= proofAt ? proof : null;
   const [state, setState] = useState({ ...causes, end: initial });
   if (state.proofAt !== proofAt) setState({ ...causes, end: proof });
-  else if (state.to !== to || state.typedAt !== typedAt) setState({ ...causes, end: initial });
+  else if (state.to !== to || state.typedAt !== typedAt) setState({ ...causes, end: state.end && initial });
   const setEnd = (end: LaneCursor | null): void => setState((current) => ({ ...current, end }));
   return { end: state.end, setEnd, showProof: proof && (() => setEnd(proof)) };
 }
