@@ -122,6 +122,11 @@ export class ClusterFeed {
     return this.#live?.nodes ?? [];
   }
 
+  /** Whether a named client has sent a request to the live cluster, whatever moment is shown. */
+  get hasNamedRequests(): boolean {
+    return this.#live?.namedRequests !== undefined;
+  }
+
   /** The one that is open, whatever moment is shown. */
   get lesson(): ClusterView['lesson'] {
     return this.#live?.lesson ?? null;

@@ -1,8 +1,7 @@
 // The submenu that opens and saves recordings.
 import { pickFile } from '../../actions/files.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
-import { useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
-import { useHasRequests } from '../../hooks/use-requests.ts';
+import { useCluster, useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { SHIPPED } from '../../transport/shipped-recordings.ts';
 
 const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
@@ -13,10 +12,11 @@ const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
 ];
 
 export function useRecordingsMenu(): MenuEntry {
-  const { tape, actions } = usePanel();
+  const { tape, actions, cluster: feed } = usePanel();
   const { cluster, host } = useMode();
   const hasLive = useTape((state) => state.hasLive);
-  const hasRequests = useHasRequests();
+  const hasProgramRequests = useTape((state) => state.hasLiveRequests);
+  const hasRequests = useCluster(() => feed.hasNamedRequests) || hasProgramRequests;
   const ranges = (as: 'recording' | 'page', withRequests: boolean): MenuEntry[] =>
     RANGES.map(([label, lastMs]) => ({
       kind: 'item',

@@ -27,3 +27,18 @@ test.each([
   menu.entries.find(({ label }) => label === 'Save as a recording').entries[0].onSelect();
   expect(save.mock.calls[0][0]).toEqual({ from: START + Math.max(0, endMs - 120_000), to: START + endMs });
 });
+
+test('the values of requests can be saved while the window shows a moment before the first one', async () => {
+  let menu: ReturnType<typeof useRecordingsMenu>;
+  function Window() {
+    menu = useRecordingsMenu();
+    return null;
+  }
+  const lastChoice = () =>
+    menu.entries.find(({ label }) => label === 'Save as a recording').entries.at(-1).label;
+  const { cluster, happen } = await openPanel(<Window />);
+  expect(lastChoice()).toBe('Entire history');
+  happen({ type: 'namedRequest', request: { at: START + 10 } });
+  act(() => cluster.jumpTo(viewAfter(), START, []));
+  expect(lastChoice()).toBe('With the keys and values of all requests');
+});
