@@ -125,6 +125,7 @@ export class TapeIndex {
     for (const item of items) {
       this.#told({ at, item });
       this.#outline?.add(item, at);
+      if (item.type === 'process') this.requests.addProcess(item.process);
       // One that was closed before its end has nothing to report.
       if (item.type === 'lesson') this.lesson = item.lesson ?? (this.lesson?.ended ? this.lesson : null);
       this.#waiting.push(item);

@@ -1,8 +1,10 @@
 // Writes and reads the lines of a recording that hold the requests with their values. They follow all other lines.
 import { CLIENT_FAULTS } from '../../../engine/protocol/control/client-fault.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import {
   byArrival,
   type ClientRequest,
+  isStillHeld,
   lastActivityOf,
   REQUESTS_MAX,
   type ReportGap,
@@ -82,6 +84,7 @@ export const isRequestList = shape({
 export class RecordedRequests {
   readonly #requests = new Map<number, ClientRequest>();
   readonly #gaps = new Map<string, ReportGap>();
+  readonly #exits: { node: number; at: number }[] = [];
   #droppedAtSave = 0;
   #skipped = 0;
 
@@ -95,12 +98,23 @@ export class RecordedRequests {
     this.#droppedAtSave = Math.max(this.#droppedAtSave, dropped);
   }
 
+  addProcess({ nodeId, state, exit }: ProcessView): void {
+    if (exit && (state === 'crashed' || state === 'stopped')) this.#exits.push({ node: nodeId, at: exit.at });
+  }
+
   list(): RequestList {
     const dropped = this.#droppedAtSave + this.#skipped;
     return {
-      requests: [...this.#requests.values()].sort(byArrival),
+      requests: Array.from(this.#requests.values(), (each) => this.#withDiscard(each)).sort(byArrival),
       dropped,
       gaps: [...this.#gaps.values()],
     };
+  }
+
+  /** A recording before 0.15.0 lacks `discardedAt`, so its held requests would outlive their nodes. */
+  #withDiscard(request: ClientRequest): ClientRequest {
+    if (!isStillHeld(request)) return request;
+    const exit = this.#exits.find(({ node, at }) => node === request.node && at >= request.at);
+    return exit === undefined ? request : { ...request, discardedAt: exit.at };
   }
 }

@@ -26,6 +26,14 @@ const execute = (line: string) => host.call('console:execute', { line, confirmed
 const readRequests = async () => (await new RequestMirror(host).read()).requests;
 const historyOf = (requests, options = {}) => new RequestLanes(requests).excerpt({ to: null, ...options });
 
+const save = async (options) => (await recordingContent(host, 'a.jsonl', options)).join('');
+
+function replayOf(text: string) {
+  const index = new TapeIndex(0, () => {});
+  for (const row of text.trim().split('\n')) index.add(row);
+  return historyOf(index.requests.list().requests);
+}
+
 /** Lays out the period that ends at a cursor, from an excerpt, as the window does. */
 function draw(lanes: RequestLanes, frame, end = null) {
   const excerpt = lanes.excerpt({ to: null, around: end?.at, count: operationsMax(frame) });
@@ -191,12 +199,6 @@ test('a stale read points to the write that it missed, and a recording has their
     const before = historyOf(requests, { to: read.missed.from - 1 }).operations;
     expect(before.map(({ words }) => words)).toEqual(['set x apple → OK']);
 
-    const save = async (options) => (await recordingContent(host, 'a.jsonl', options)).join('');
-    const replayOf = (text: string) => {
-      const index = new TapeIndex(0, () => {});
-      for (const row of text.trim().split('\n')) index.add(row);
-      return historyOf(index.requests.list().requests);
-    };
     const text = await save({});
     expect(text).not.toMatch(/apple|\bpear/);
     const recorded = replayOf(text).operations.at(-1);
@@ -219,6 +221,18 @@ test('a held write ends when its client leaves, and takes effect after a newer o
     expect(read.words).toBe('get x → old');
     const [bar] = draw(new RequestLanes(await readRequests()), FRAME).operations;
     expect(bar.labelEnd).toBeGreaterThan(bar.effect);
+  }));
+
+test('a held request ends with its node in a recording that does not state that', () =>
+  onCluster(1, async () => {
+    await run('hold-request alice');
+    await execute('alice: at leader set x old');
+    await run('kill leader');
+    await sleep(500);
+    const text = await save({});
+    const oldText = text.replaceAll(/,"discardedAt":[\d.]+/g, '');
+    expect(oldText).not.toBe(text);
+    expect(replayOf(oldText).operations).toMatchObject([{ isHeld: false, note: 'held, lost with its node' }]);
   }));
 
 test('a held request enters every later period until its node exits', () =>
