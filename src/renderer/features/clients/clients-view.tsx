@@ -20,13 +20,13 @@ import { usePeriodInput } from './use-period-input.ts';
 
 /** Fills its parent. */
 export function ClientsView() {
-  const requests = useRequests()?.requests;
+  const { requests, dropped = 0 } = useRequests() ?? {};
   const namedFrom = useView(({ namedRequests }) => namedRequests?.firstAt ?? Infinity);
   const isArmed = useView(({ clientFaults }) => clientFaults !== undefined);
   const lanes = useMemo(() => requests && new RequestLanes(requests, namedFrom), [requests, namedFrom]);
   const hasBegun = useCluster(({ pastAt }) => (lanes?.firstAt ?? Infinity) < (pastAt ?? Infinity));
   if (lanes === undefined) return null;
-  if (hasBegun || isArmed) return <ClientsDrawing lanes={lanes} />;
+  if (hasBegun || isArmed) return <ClientsDrawing lanes={lanes} dropped={dropped} />;
   return (
     <p className="grid h-full place-content-center px-4 text-center text-dim" data-testid="clients-view">
       The commands of named clients, such as “alice: set x 1”, appear here.
@@ -34,7 +34,7 @@ export function ClientsView() {
   );
 }
 
-function ClientsDrawing({ lanes }: { lanes: RequestLanes }) {
+function ClientsDrawing({ lanes, dropped }: { lanes: RequestLanes; dropped: number }) {
   const { ref, size } = useSize<HTMLElement>();
   const { end, setEnd, showProof } = usePeriodEnd();
   const to = useCluster(({ pastAt }) => pastAt);
@@ -57,6 +57,7 @@ function ClientsDrawing({ lanes }: { lanes: RequestLanes }) {
       <LaneLegend
         layout={layout}
         hiddenLanes={layout?.lanes.filter(({ y }) => y > size.height).length ?? 0}
+        dropped={dropped}
         onEarlier={() => move(-Math.max(1, layout?.operations.filter(({ enters }) => !enters).length ?? 0))}
         onLatest={() => setEnd(null)}
         onProof={showProof}

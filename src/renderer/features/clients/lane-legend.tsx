@@ -7,6 +7,8 @@ interface LegendProps {
   layout: LaneLayout | null;
   /** The number of lanes that only scrolling shows. */
   hiddenLanes: number;
+  /** The number of requests that the nodes counted and that the list lacks. */
+  dropped: number;
   onEarlier(): void;
   onLatest(): void;
   /** Null without a violation. */
@@ -22,12 +24,13 @@ const SYMBOLS: readonly [text: string, isUsedBy: (placed: PlacedOperation) => bo
 ];
 
 /** It has one line, because its height decides what the lanes below it show. */
-export function LaneLegend({ layout, hiddenLanes, onEarlier, onLatest, onProof }: LegendProps) {
+export function LaneLegend({ layout, hiddenLanes, dropped, onEarlier, onLatest, onProof }: LegendProps) {
   const isSimulated = useIsSimulated();
   const { operations = [], earlierCount = 0, laterCount = 0 } = layout ?? {};
   const symbols = SYMBOLS.filter(([, isUsedBy]) => operations.some(isUsedBy));
   const scope = [
     hiddenLanes > 0 && `${count(hiddenLanes)} more ${hiddenLanes === 1 ? 'client' : 'clients'}`,
+    dropped > 0 && `${count(dropped)} ${dropped === 1 ? 'request' : 'requests'} not listed`,
     isSimulated && 'simulated',
     'not to scale',
   ];
