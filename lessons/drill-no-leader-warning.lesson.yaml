@@ -35,7 +35,7 @@ steps:
     answer: 1
     because: >-
       The node and its data are intact, so only a repair of the network helps. Pre-vote keeps the node from deposing the
-      leader. etcd 3.4 has pre-vote off by default, so there such a node raises the term and forces an election.
+      leader. etcd 3.4 has no pre-vote by default, so the node would force an election after the repair.
   - do: restart follower
     expect: [drops in 1 direction within 60s, lag over 1000ms on 1 node within 60s]
     happened: The node was restarted first, and the leader's messages to it are still dropped.

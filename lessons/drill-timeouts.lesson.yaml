@@ -22,9 +22,8 @@ steps:
       - The leader has a slow disk
     answer: 1
     because: >-
-      The old leader sends no reports at all, but it has not exited. A crash would show an exit, and its closed
-      connections would start the election immediately. A node with a cut link or a slow disk would still report its
-      state.
+      The old leader sends no reports at all, but it has not exited. A crash would show an exit, and in Quorumlab
+      would start the election immediately. A node with a cut link or a slow disk would still report its state.
   - ask: What is the remedy?
     options:
       - Restore the cluster from a backup

@@ -40,6 +40,8 @@ export type StatusField =
   /** The writes that each fsync covers. */
   | 'groupCommit'
   | 'links'
+  /** The messages that each link has dropped. */
+  | 'drops'
   | 'alarms'
   | 'keyCount'
   | 'writeLatency';
@@ -70,7 +72,18 @@ export interface EngineProfile {
 const QUORUMLAB_PROFILE: EngineProfile = {
   label: 'Quorumlab',
   unsupported: {},
-  reports: ['time', 'log', 'progress', 'disk', 'groupCommit', 'links', 'alarms', 'keyCount', 'writeLatency'],
+  reports: [
+    'time',
+    'log',
+    'progress',
+    'disk',
+    'groupCommit',
+    'links',
+    'drops',
+    'alarms',
+    'keyCount',
+    'writeLatency',
+  ],
   isPartial: false,
   isPolled: false,
   replyIndex: 'index',

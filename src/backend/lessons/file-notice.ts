@@ -4,7 +4,7 @@ import type { LessonNotice } from '../../analysis/model/lesson-view.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { shownKey } from '../../shared/console/quoting.ts';
-import { concealedSteps } from '../../shared/lessons/hidden-steps.ts';
+import { concealedSteps, hasHiddenStep } from '../../shared/lessons/hidden-steps.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { sampleText } from '../../shared/lessons/texts.ts';
 import type { Timing } from '../cluster/timing.ts';
@@ -12,8 +12,8 @@ import { keysOf, writesOf } from '../console/tracked-commands.ts';
 import { newTiming } from './perform-lesson.ts';
 
 /** Returns whether the user may move the lesson file from its temporary cluster to their own. */
-export function canRunOnOwnCluster({ sandbox, isolated, steps }: Lesson): boolean {
-  return !sandbox && !isolated && !steps.some(({ hidden }) => hidden);
+export function canRunOnOwnCluster(lesson: Lesson): boolean {
+  return !lesson.sandbox && !lesson.isolated && !hasHiddenStep(lesson);
 }
 
 export function fileNotice(lesson: Lesson, timing: Timing, isTemporary: boolean): LessonNotice {

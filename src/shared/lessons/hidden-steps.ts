@@ -5,6 +5,10 @@ import type { Lesson, Step } from './lesson.ts';
 /** The first format that has the key `hidden`. */
 const HIDDEN_FORMAT_MIN = 4;
 
+export function hasHiddenStep({ steps }: Pick<Lesson, 'steps'>): boolean {
+  return steps.some(({ hidden }) => hidden);
+}
+
 /** Returns the hidden steps, and those after them up to the question that reveals the cause. */
 export function concealedSteps(steps: readonly Step[]): Step[] {
   let isConcealed = false;

@@ -4,6 +4,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { droppedOutbound } from '../../analysis/model/link-counts.ts';
+import { isResponsive } from '../../analysis/model/process-state.ts';
 import { typicalSyncMs } from '../../analysis/model/sync-time.ts';
 import type { Condition } from './state-expectations.ts';
 
@@ -15,7 +16,7 @@ interface Seen {
 
 export const SYMPTOM_EXPECTATIONS: readonly Condition<Seen>[] = [
   nodeCount('fsync over 100ms on 1 node', 'fsync', 'The fsync time', (view) =>
-    statusesOf(view).map(typicalSyncMs),
+    statusesOf({ nodes: view.nodes.filter(isResponsive) }).map(typicalSyncMs),
   ),
   nodeCount('lag over 200ms on 1 node', 'lag', 'The lag', (view) =>
     (latestClaimant(view)?.status?.raft.progress ?? []).map(({ lagMs }) => lagMs),

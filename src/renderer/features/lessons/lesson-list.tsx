@@ -97,7 +97,7 @@ function Lessons({ close }: { close: () => void }) {
         </Button>
         <label
           className="ml-auto flex items-center gap-2 whitespace-nowrap text-dim"
-          title="For lessons that run in real time"
+          title="For lessons that run in real time, except drills"
         >
           Cluster speed
           <select className="field min-w-0" value={pace} onChange={(event) => setPace(event.target.value)}>

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { sleep } from '../../../../engine/client/timer.ts';
 import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
-import type { ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
+import { type ClusterView, paceOf } from '../../../../src/analysis/model/cluster-view.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
 import { excerptOf } from '../../../../src/playback/trim-recording.ts';
@@ -85,13 +85,13 @@ async function until(isReached: () => boolean): Promise<void> {
 }
 
 /** Runs the lesson up to its question, and then calls `check`. */
-function atQuestion(steps: string, check: () => Promise<void>): Promise<void> {
+function atQuestion(steps: string, check: () => Promise<void>, pace?: number): Promise<void> {
   return inVirtualTime(1, async () => {
     await watch(await openMemoryBackend({ isStandIn: true }));
     try {
       const question = '  - { ask: Why?, options: [A, B], answer: 1, because: So., do: set end 1 }';
       const text = `title: Drill\nformat: 4\nisolated: true\nsteps:\n  - do: load 20\n  - say: Ready.\n${steps}\n${question}`;
-      await host.call('lesson:start', { text });
+      await host.call('lesson:start', { text, pace });
       await host.call('lesson:next', {});
       await until(() => view.lesson?.stop?.number === 1);
       await sleep(500);
@@ -171,6 +171,26 @@ it('hides the expectation on which it stalls', () =>
   atQuestion(`${hiddenStep('fill follower')}\n    expect: new leader within 1s`, async () => {
     expect(view.lesson?.stall).toEqual({ kind: 'hidden', isWaiting: true });
   }));
+
+it('runs in real time although the reader has chosen a slowdown', () =>
+  atQuestion(
+    `${hiddenStep('fault follower sync-delay 400')}\n    expect: write latency under 200ms within 5s`,
+    async () => {
+      expect(view.lesson?.stall).toBeUndefined();
+      expect(paceOf(view)).toBeUndefined();
+    },
+    20,
+  ));
+
+it('does not count the last fsync time of a node that has stopped reporting', () =>
+  atQuestion(
+    [
+      hiddenStep('fault n2 sync-delay 400'),
+      '    expect: fsync over 250ms on 1 node within 10s',
+      '  - { do: pause n2, expect: fsync over 250ms on 0 nodes within 5s }',
+    ].join('\n'),
+    async () => expect(view.lesson?.stall).toBeUndefined(),
+  ));
 
 it('folds the hidden commands in the notice of a file, and offers no other cluster', () =>
   atQuestion(hiddenStep('fill follower'), async () => {
