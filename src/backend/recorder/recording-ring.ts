@@ -236,6 +236,7 @@ export class TapeRing {
 
   #forget(now: number, { judgement }: ClusterView): void {
     const { durationMs, bytes, memoryBytes } = this.#limits;
+    const [first] = this.#files;
     while (this.#files.length > 1) {
       const [oldest, next] = this.#files as [TapeFile, TapeFile];
       if (sizeOf(this.#files) <= bytes && now - next.from <= durationMs) break;
@@ -249,7 +250,8 @@ export class TapeRing {
       inMemory -= file.size;
       this.#drop(file, judgement);
     }
-    this.#outline.forgetBefore(this.#files[0]?.from ?? now);
+    // An earlier outline precedes the first file, and stays as long as that file.
+    if (this.#files[0] !== first) this.#outline.forgetBefore(this.#files[0]?.from ?? now);
   }
 
   /** Unless it shows how the first promise was broken. */

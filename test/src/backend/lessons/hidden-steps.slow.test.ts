@@ -157,6 +157,15 @@ it('shows a pause as a silence, with the failover that it causes', () =>
     expect(actionsIn(await replayedView())).toEqual(['silence']);
   }));
 
+it('keeps the time before the cause in the timeline', () =>
+  atQuestion(hiddenStep('fill follower'), async () => {
+    const { from } = await host.call('tape:outline', undefined);
+    const first = await host.call('tape:chunk', { at: Date.now() });
+    expect(from).toBeLessThan(first.from);
+    while ((await host.call('tape:chunk', { at: Date.now() })).from === first.from) await sleep(1000);
+    expect(await host.call('tape:outline', undefined)).toMatchObject({ from });
+  }));
+
 it('rejects changes of the nodes until the question is skipped', () =>
   atQuestion(hiddenStep('fill follower'), async () => {
     await expect(run('heal')).rejects.toThrow(CAUSE_IS_HIDDEN);
