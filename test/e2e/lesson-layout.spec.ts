@@ -16,3 +16,13 @@ test('the charts do not cut off the options of a long question', async ({ window
   await window.getByTestId('lesson').getByRole('button', { name: 'Continue' }).click();
   await expect(window.locator('.lesson-option').last()).toBeInViewport({ ratio: 1 });
 });
+
+test('the charts stay beside a short question in a low window', async ({ window }) => {
+  const text =
+    'title: Short question\nsteps:\n  - { ask: Why?, options: [A, B, C, D], answer: 1, because: So. }';
+  await window.setViewportSize({ width: 1280, height: 800 });
+  await window.evaluate(`quorumlab.call('lesson:start', ${JSON.stringify({ text })})`);
+  await window.getByTestId('lesson').getByRole('button', { name: 'Continue' }).click();
+  await expect(window.locator('.lesson-option').last()).toBeInViewport({ ratio: 1 });
+  await expect(window.getByTestId('chart-lag')).toBeInViewport();
+});

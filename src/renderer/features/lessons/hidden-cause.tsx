@@ -26,7 +26,11 @@ export function ReplayCause({ at }: { at: number }) {
     tape.play(1);
   };
   return (
-    <Button title="Replay the incident from just before its cause" onClick={() => void replay()}>
+    <Button
+      className="replay-cause"
+      title="Replay the incident from just before its cause"
+      onClick={() => void replay()}
+    >
       <History size={14} /> Replay
     </Button>
   );

@@ -102,7 +102,7 @@ export function Question({ ask, options, chosen, correct, onChoose }: QuestionPr
         ? 'wrong'
         : undefined;
   return (
-    <fieldset className="lesson-question" data-region="question">
+    <fieldset className="lesson-question">
       <Prose as="legend">{ask}</Prose>
       {options.map((option, position) => (
         <Prose
