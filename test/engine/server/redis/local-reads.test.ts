@@ -45,6 +45,7 @@ function startFollower(commands: Command[], start = {}) {
   const handler = server.connect({
     id: 1,
     heldBytes: 0,
+    hook: null,
     hasRoomFor: () => true,
     onDrained: () => {},
     holdInput: () => {},

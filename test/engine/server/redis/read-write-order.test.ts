@@ -39,6 +39,7 @@ function openLeader(now = () => 0) {
     let slots = 0;
     const connection = {
       ...{ id: 1, remoteAddress: '', closed: false, replyEncoding: 'utf8', heldBytes: 0 },
+      hook: null,
       hasRoomFor: () => true,
       isFull: false,
       onDrained: () => {},

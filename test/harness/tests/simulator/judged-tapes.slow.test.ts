@@ -2,7 +2,6 @@
 // them, and mutations are found with the simulator's own checkers looking away.
 import { expect, it } from 'vitest';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
-import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
@@ -62,7 +61,7 @@ async function rulesBrokenBy(
 
 it.each([
   ['votes again after a restart', 'oneVoteATerm', 5],
-  ['votes without comparing logs', 'committedEntryLost', 1],
+  ['votes without comparing logs', 'committedEntryLost', 10],
   ['accepts entries without checking the previous entry', 'logsMatch', 24],
 ])('%s: %s', async (name, rule, seed) => {
   const withoutCheckers = [...WITHOUT, 'acknowledgement', 'read freshness'];
@@ -70,7 +69,7 @@ it.each([
 });
 
 it('a run that ends at a violation says so on its tape, and how the nodes were then', async () => {
-  const rules = await rulesBrokenBy('votes without comparing logs', 'committedEntryLost', 1, []);
+  const rules = await rulesBrokenBy('votes without comparing logs', 'committedEntryLost', 10, []);
   expect(rules).toEqual(['committedEntryLost', 'violationTold']);
 });
 
@@ -88,13 +87,4 @@ it('at the end of a run without violations, every member follows the leader, and
   const followed = new Set(members.map(({ status }) => status?.raft.leaderId));
   expect([members.length, followed.size, followed.has(0)]).toEqual([memberIds.length, 1, false]);
   expect(samples.some(({ writesPerSecond }) => writesPerSecond > 0)).toBe(true);
-});
-
-it('a change of members that was never committed is over when its entry is replaced', async () => {
-  const { simulate } = await importUnpatched();
-  const rows: string[] = [];
-  await simulate(drawPlan(4, { theme: 'members' }), { tape: (line) => rows.push(JSON.stringify(line)) });
-  const playback = new Playback(readTape(rows.join('\n')));
-  const [change] = episodesOf(playback.viewAt(playback.to).feed).filter(({ kind }) => kind === 'members');
-  expect(change?.to).toEqual(expect.any(Number));
 });

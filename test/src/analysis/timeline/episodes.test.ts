@@ -426,3 +426,22 @@ it('a leader that is next seen asking for votes does not lead on', () => {
   const { feed } = new Playback(readTape(tape.join('\n'))).viewAt(9000);
   expect(episodesOf(feed).at(-1)).toMatchObject({ before: { leaderId: 1 }, isLost: true, to: null });
 });
+
+it('a change of members that was never committed is over when its entry is replaced', () => {
+  const changed = (at: number, configuration: object, fields: object = {}) => {
+    const event = {
+      type: 'configurationChanged',
+      term: 1,
+      index: 5,
+      committed: false,
+      configuration,
+      ...fields,
+    };
+    return { id: at, source: 'node', at, nodeId: 1, event } as FeedItem;
+  };
+  const begun = changed(10, { voters: [1, 2], votersOutgoing: [1, 2, 3], learners: [] });
+  const cause = { code: 'configurationReverted' };
+  const reverted = changed(20, { voters: [1, 2, 3], votersOutgoing: [], learners: [] }, { index: 0, cause });
+  expect(episodesOf([begun])).toMatchObject([{ kind: 'members', to: null }]);
+  expect(episodesOf([begun, reverted])).toMatchObject([{ kind: 'members', to: 20 }]);
+});

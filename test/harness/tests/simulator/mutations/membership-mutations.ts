@@ -34,7 +34,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'if (configuration.votersOutgoing.length >= 0) return incoming;\n  const outgoing',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'membership', seed: 64, theme: 'members' }],
+    detections: [{ harness: 'simulator', checker: 'membership', seed: 50, theme: 'members' }],
   },
   {
     name: 'ignores the joint majority when committing',
@@ -85,7 +85,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'null',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'durability', seed: 533, theme: 'lag' }],
+    detections: [{ harness: 'simulator', checker: 'durability', seed: 342, theme: 'lag' }],
   },
   {
     name: 'uses a new ID for each retry of a commit index request',

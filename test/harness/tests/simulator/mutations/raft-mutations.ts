@@ -30,11 +30,11 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [
-      { harness: 'simulator', checker: 'own-term commit', seed: 3 },
+      { harness: 'simulator', checker: 'own-term commit', seed: 5 },
       {
         harness: 'simulator',
         checker: 'commitment',
-        seed: 38,
+        seed: 286,
         theme: 'churn',
         withoutCheckers: ['own-term commit'],
         isRare: true,
@@ -115,7 +115,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'log.termAt(entry.index) !== entry.term || entry.index > core.volatile.commitIndex',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'durability', seed: 2 }],
+    detections: [{ harness: 'simulator', checker: 'durability', seed: 195 }],
   },
   {
     name: 'allows committed entries to be truncated',
@@ -133,7 +133,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       { file: 'raft/log.ts', from: 'if (fromIndex <= this.commitIndex) {', to: 'if (false) {' },
     ],
-    detections: [{ harness: 'simulator', checker: 'durability', seed: 2 }],
+    detections: [{ harness: 'simulator', checker: 'durability', seed: 195 }],
   },
   {
     name: 'accepts entries without checking the previous entry',
@@ -191,7 +191,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [
-      { harness: 'simulator', checker: 'read confirmation', seed: 109_875, theme: 'stale', isRare: true },
+      { harness: 'simulator', checker: 'read confirmation', seed: 11, theme: 'stale', isRare: true },
     ],
   },
   {
@@ -221,7 +221,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       PROBES_FROM_THE_START,
     ],
     detections: [
-      { harness: 'simulator', checker: 'commitment', seed: 8, theme: 'churn' },
+      { harness: 'simulator', checker: 'commitment', seed: 38, theme: 'churn' },
       { harness: 'core', checker: 'application', seed: 101 },
     ],
   },
@@ -295,7 +295,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       { file: 'raft/log.ts', from: 'if (snapshot.index <= this.commitIndex) {', to: 'if (false) {' },
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 77, theme: 'lag' }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 45, theme: 'lag' }],
   },
   {
     name: 'a heartbeat commits entries in a log with a gap',
@@ -308,7 +308,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       HEARTBEAT_COMMITS_UNCOMPARED,
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 38, theme: 'rot' }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 253, theme: 'rot' }],
   },
   {
     name: 'accepts a duplicate of a forwarded write',
@@ -320,7 +320,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'const isNews = true;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'counters', seed: 137, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'counters', seed: 118, isRare: true }],
   },
   {
     name: 'a follower learns the indexes of its writes after applying them',
@@ -332,7 +332,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'placed: core.volatile.commitIndex >= progress.proposedIndex ? progress.placed : null,',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'own writes', seed: 196, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'own writes', seed: 53, isRare: true }],
   },
   {
     name: 'omits its vote from the persistent state',
