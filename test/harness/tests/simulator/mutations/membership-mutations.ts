@@ -110,7 +110,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [
-      { harness: 'simulator', checker: 'convergence', seed: 195, theme: 'members', nodes: 2, isRare: true },
+      { harness: 'simulator', checker: 'convergence', seed: 163, theme: 'members', nodes: 2, isRare: true },
     ],
   },
   {

@@ -73,7 +73,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: 'return;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'application', seed: 1 }],
+    detections: [{ harness: 'simulator', checker: 'application', seed: 6 }],
   },
   {
     name: 'omits the replicated time from a snapshot',
