@@ -152,7 +152,7 @@ export class ClientFaults {
     const ends = chosen.map(([id]) => id);
     if (ends.length > 0)
       await this.#parts.actions.run({ kind: 'disarmClientFaults', nodeIds: [], ends }, () =>
-        this.disarm('it was canceled', ends),
+        this.disarm('of the command "disarm"', ends),
       );
     return ends.length;
   }
