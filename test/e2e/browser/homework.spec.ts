@@ -191,7 +191,9 @@ test('a solution that an edit has broken is reported, and the goal is asked agai
   await expect(column).toContainText('your earlier moves do not reach this goal');
   await column.getByRole('button', { name: 'Skip for now' }).click();
   await expect(page.getByTestId('lesson-summary')).toContainText('Needs review');
-  await expect(page.getByTestId('lesson-summary')).toContainText(/saw: Start an election\.\s*timeout n1/);
+  await expect(page.getByTestId('lesson-summary')).toContainText(
+    /Your moves for: Start an election\.\s*timeout n1/,
+  );
 });
 
 test('a reload opens a lesson that was not yet published at the first visit', async ({ page }, info) => {
