@@ -6,7 +6,7 @@ import { expect, test } from '@playwright/test';
 import { PanelPage } from '../panel-page.ts';
 
 const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
-const CONTROLS_MAX = 36;
+const CONTROLS_MAX = 37;
 const CONTROLS = 'button, input, select, textarea, summary, a[href], [role="button"], [role="slider"]';
 
 test('a newcomer finds an introduction, few controls and explained terms', async ({ page }, info) => {

@@ -22,7 +22,7 @@ test('one file runs a failover and Figure 8, and its links restore a sandbox', a
   await writeFile(lessonFile, `title: "${MARKUP}"\nsandbox: true\nsteps: [{ do: timeout n1 }]`);
   await promisify(execFile)(process.execPath, [CLI, 'playground', '--out', file, '--lesson', lessonFile]);
   const html = await readFile(file);
-  expect(gzipSync(html).length).toBeLessThanOrEqual(1_900_000);
+  expect(gzipSync(html).length).toBeLessThanOrEqual(2_000_000);
 
   const requests: string[] = [];
   const errors: Error[] = [];

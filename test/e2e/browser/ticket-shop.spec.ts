@@ -52,14 +52,20 @@ test('the third test finds the double purchase and leaves a replay, until the re
   const before = await results(project);
   expect(before.map(({ status }) => status)).toEqual(['passed', 'passed', 'failed']);
   expect(before[2].error.message).toContain(
-    'after-commit of write 1 of [set seat:1 (absent)] by "ticket-shop": set seat:1',
+    'after-commit of write 1 of [set seat:1 (absent, returnsPrevious)] by "ticket-shop": set seat:1',
   );
   expect(stripVTControlCharacters(before[2].error.cause.message)).toContain('You have seat 2. Sold: 2.');
   expect(before[2].steps.map(({ title, error }) => [title, error === undefined])).toEqual([
     ['Run without a fault', true],
     ['Run without a fault again', true],
-    ['Kill the leader at write 1 of [set seat:1 (absent)] by "ticket-shop", before-replication', true],
-    ['Kill the leader at write 1 of [set seat:1 (absent)] by "ticket-shop", after-commit', false],
+    [
+      'Kill the leader at write 1 of [set seat:1 (absent, returnsPrevious)] by "ticket-shop", before-replication',
+      true,
+    ],
+    [
+      'Kill the leader at write 1 of [set seat:1 (absent, returnsPrevious)] by "ticket-shop", after-commit',
+      false,
+    ],
   ]);
   expect(before[1].steps).toMatchObject([
     { title: 'cluster.kill()', steps: [{ title: expect.stringMatching(/^Affected n\d$/) }] },
